@@ -14,6 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quantity"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // EtcdClusters are cached unstructured, and decoded one by one. In a typed cache, a single object that cannot be
@@ -92,7 +94,7 @@ func decodeInto(content map[string]any, c *v1alpha1.EtcdCluster) error {
 		return fmt.Errorf("encode what is stored: %w", err)
 	}
 	*c = v1alpha1.EtcdCluster{}
-	return json.Unmarshal(b, c)
+	return quantity.Unmarshal(b, c)
 }
 
 // lastingStatus returns the part of a status that is not recomputed from each observation.
@@ -116,7 +118,8 @@ func checkAmounts(stored *unstructured.Unstructured) error {
 		for _, name := range slices.Sorted(maps.Keys(amounts)) {
 			amount := fmt.Sprint(amounts[name])
 			if !isQuantity(amount) {
-				return fmt.Errorf("%s.%s is %q, which is no quantity", strings.Join(path, "."), name, amount)
+				return fmt.Errorf("%s.%s is %q, which is no quantity", strings.Join(path, "."), name,
+					reasons.Shorten(amount, 64))
 			}
 		}
 	}
@@ -124,7 +127,7 @@ func checkAmounts(stored *unstructured.Unstructured) error {
 }
 
 func isQuantity(text string) bool {
-	if hugeExponent.MatchString(text) {
+	if len(text) > quantity.MaxLength+len("Ki") || hugeExponent.MatchString(text) {
 		return false
 	}
 	_, err := resource.ParseQuantity(text)

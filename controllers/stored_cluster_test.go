@@ -43,7 +43,15 @@ func TestDecodeCluster(t *testing.T) {
 			text:  `spec: {podTemplate: {spec: {resources: {limits: {example.com/a: "1e-999999999"}}}}}`,
 			wrong: path + `limits.example.com/a is "1e-999999999", which is no quantity`,
 		},
-		"any other field": {text: `spec: {replicas: 3000000000}`, wrong: "replicas"},
+		"a quantity that would take minutes to print": {
+			text: `spec: {storage: {size: "1` + strings.Repeat("0", 300_000) + `"}}`, wrong: "more than 1000 digits",
+		},
+		"a divisor, whose exponent the API server does not limit": {
+			text:  `spec: {helperPods: {env: [{name: A, valueFrom: {resourceFieldRef: {divisor: "1e-999999999"}}}]}}`,
+			wrong: "in its exponent",
+		},
+		"a commit that looks like a quantity": {text: `spec: {helperPods: {env: [{name: COMMIT, value: "1e23456"}]}}`},
+		"any other field":                     {text: `spec: {replicas: 3000000000}`, wrong: "replicas"},
 		"a spec and a status": {
 			text: `{spec: {replicas: 3000000000}, status: {replicas: 3000000000}}`, wrong: "replicas",
 		},

@@ -38,9 +38,6 @@ const (
 	// readBuffer fits any response of an idle member. With TLS each connection keeps its buffer (grpc
 	// internal/transport/http_util.go, bufferedReader), and gRPC's default is 32 KiB.
 	readBuffer = 4 << 10
-	// maxAnswer is far larger than any response to the operator's requests. The user controls the image, and without a
-	// limit a small compressed response could exhaust memory.
-	maxAnswer = 4 << 20
 )
 
 // connector makes a connection, as a net.Dialer does.
@@ -56,7 +53,7 @@ func DialTCP(ctx context.Context, network, address string) (net.Conn, error) {
 
 // newEtcdClient returns a client with one endpoint. It does not touch the network.
 func newEtcdClient(t Target, credentials *tls.Config, connect connector) (*clientv3.Client, error) {
-	scheme, options := "http://", []grpc.DialOption(nil)
+	scheme, options := "http://", AnswerLimits()
 	if credentials != nil {
 		// gRPC verifies the certificate against the authority and overwrites the configuration's ServerName
 		// (credentials/tls.go, ClientHandshake); clientv3 would make the dialled address the authority.

@@ -90,7 +90,9 @@ func (c *memberClient) sample(ctx context.Context, from, end string) (*keyRange,
 	}
 	r := &keyRange{end: end, count: got.Count}
 	for _, kv := range got.Kvs {
-		r.samples = append(r.samples, keySample{string(kv.Key), footprint(kv)})
+		// Each request splits one byte further in, so the rest of a long key would only take memory.
+		key := kv.Key[:min(len(kv.Key), sampleRequests+1)]
+		r.samples = append(r.samples, keySample{string(key), footprint(kv)})
 	}
 	return r, nil
 }

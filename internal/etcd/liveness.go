@@ -28,7 +28,9 @@ type Liveness struct {
 }
 
 // unpooled makes a new connection for each request. One from a pool would not show that the network still works.
-var unpooled = httpclient.New(&http.Transport{DisableKeepAlives: true})
+var unpooled = httpclient.New(&http.Transport{
+	DisableKeepAlives: true, MaxResponseHeaderBytes: httpclient.MaxHeaderBytes,
+})
 
 // ReadLiveness requests the liveness path of the member whose metrics port is at the address.
 func ReadLiveness(ctx context.Context, address, path string) Liveness {
@@ -49,24 +51,23 @@ func ReadLiveness(ctx context.Context, address, path string) Liveness {
 func readActivity(ctx context.Context, address string) Liveness {
 	ctx, cancel := context.WithTimeout(ctx, livenessTimeout)
 	defer cancel()
-	families, err := metrics.Read(ctx, "http://"+address+"/metrics")
+	const (
+		applied       = "etcd_server_proposals_applied_total"
+		hasLeader     = "etcd_server_has_leader"
+		defragmenting = "etcd_disk_defrag_inflight"
+		receiving     = "etcd_network_snapshot_receive_inflights_total"
+		applying      = "etcd_server_snapshot_apply_in_progress_total"
+	)
+	s, err := metrics.ReadSamples(ctx, "http://"+address+"/metrics",
+		applied, hasLeader, defragmenting, receiving, applying)
 	if err != nil {
 		return Liveness{}
 	}
-	raised := func(name string) bool {
-		for _, m := range families[name].GetMetric() {
-			if m.GetGauge().GetValue() > 0 {
-				return true
-			}
-		}
-		return false
-	}
-	const applied, hasLeader = "etcd_server_proposals_applied_total", "etcd_server_has_leader"
+	raised := func(name string) bool { return s.Sum(name) > 0 }
 	return Liveness{
-		Empty:         families[applied] != nil && !raised(applied),
-		Leaderless:    families[hasLeader] != nil && !raised(hasLeader),
-		Defragmenting: raised("etcd_disk_defrag_inflight"),
-		Snapshot: raised("etcd_network_snapshot_receive_inflights_total") ||
-			raised("etcd_server_snapshot_apply_in_progress_total"),
+		Empty:         s[applied] != nil && !raised(applied),
+		Leaderless:    s[hasLeader] != nil && !raised(hasLeader),
+		Defragmenting: raised(defragmenting),
+		Snapshot:      raised(receiving) || raised(applying),
 	}
 }

@@ -41,6 +41,11 @@ const (
 	failedSnapshotsMetric = "etcd_network_snapshot_send_failures"
 )
 
+var peerMetrics = []string{
+	serverIDMetric, leadsMetric, leaderChangesMetric, processMetric, activePeersMetric, receivedMetric, sentMetric,
+	sentFailuresMetric, sendingMetric, sentSnapshotsMetric, failedSnapshotsMetric,
+}
+
 var (
 	errNotTheMember = errors.New("the metrics belong to a different member")
 	errNotLeading   = errors.New("the member is no longer the leader")
@@ -87,11 +92,11 @@ func ReadPeers(ctx context.Context, address string, member uint64) (PeerReading,
 	}, nil
 }
 
-func snapshotsInFlight(families map[string]*dto.MetricFamily) map[uint64]int {
+func snapshotsInFlight(families metrics.Samples) map[uint64]int {
 	sent, failed := byPeer(families[sentSnapshotsMetric], "To"), byPeer(families[failedSnapshotsMetric], "To")
 	numbers := map[uint64]int{}
 	for _, m := range families[sendingMetric].GetMetric() {
-		if to := labelID(m, "To"); m.GetGauge().GetValue() > 0 {
+		if to := labelID(m, "To"); m.GetUntyped().GetValue() > 0 {
 			numbers[to] = int(sent[to]+failed[to]) + 1
 		}
 	}
@@ -109,10 +114,10 @@ func ReadLinks(ctx context.Context, address string, member uint64) (map[uint64]b
 }
 
 // metricsOf reads the metrics at the address, which have to be the member's.
-func metricsOf(ctx context.Context, address string, member uint64) (map[string]*dto.MetricFamily, error) {
+func metricsOf(ctx context.Context, address string, member uint64) (metrics.Samples, error) {
 	ctx, cancel := context.WithTimeout(ctx, peersTimeout)
 	defer cancel()
-	families, err := metrics.Read(ctx, "http://"+address+"/metrics")
+	families, err := metrics.ReadSamples(ctx, "http://"+address+"/metrics", peerMetrics...)
 	if err != nil {
 		return nil, err
 	}
@@ -122,10 +127,10 @@ func metricsOf(ctx context.Context, address string, member uint64) (map[string]*
 	return families, nil
 }
 
-func activePeers(families map[string]*dto.MetricFamily, member uint64) map[uint64]bool {
+func activePeers(families metrics.Samples, member uint64) map[uint64]bool {
 	active := map[uint64]bool{}
 	for _, m := range families[activePeersMetric].GetMetric() {
-		if m.GetGauge().GetValue() > 0 && labelID(m, "Local") == member {
+		if m.GetUntyped().GetValue() > 0 && labelID(m, "Local") == member {
 			active[labelID(m, "Remote")] = true
 		}
 	}
@@ -136,18 +141,17 @@ func activePeers(families map[string]*dto.MetricFamily, member uint64) map[uint6
 func byPeer(f *dto.MetricFamily, label string) map[uint64]float64 {
 	counts := map[uint64]float64{}
 	for _, m := range f.GetMetric() {
-		counts[labelID(m, label)] = m.GetCounter().GetValue()
+		counts[labelID(m, label)] = m.GetUntyped().GetValue()
 	}
 	return counts
 }
 
-// single is the value of a metric without labels, a gauge or a counter; 0 when there is none.
+// single is the value of a metric without labels; 0 when there is none.
 func single(f *dto.MetricFamily) float64 {
 	if len(f.GetMetric()) != 1 {
 		return 0
 	}
-	m := f.GetMetric()[0]
-	return m.GetGauge().GetValue() + m.GetCounter().GetValue()
+	return f.GetMetric()[0].GetUntyped().GetValue()
 }
 
 // labelID is a label's value as an ID; 0 when it is none.

@@ -164,7 +164,7 @@ func TestClient_FailFast(t *testing.T) {
 func TestClient_ResponseSizeLimit(t *testing.T) {
 	t.Parallel()
 	c := clientOf(t, startServer(t, &server{version: strings.Repeat("3", maxAnswer)}))
-	if _, err := c.Status(context.Background()); err == nil || !strings.Contains(err.Error(), "received message larger than max") {
+	if _, err := c.Status(context.Background()); !errors.Is(err, ErrAnswerTooLarge) {
 		t.Errorf("got error %v, want a message size error", err)
 	}
 }

@@ -15,6 +15,8 @@ func Reason(err error) string {
 	switch code := status.Code(rootCause(err)); {
 	case errors.Is(err, context.DeadlineExceeded), code == codes.DeadlineExceeded:
 		return "request timed out"
+	case errors.Is(err, ErrAnswerTooLarge):
+		return ErrAnswerTooLarge.Error()
 	case code == codes.Unavailable:
 		return "connection failed"
 	case Forbidden(err):

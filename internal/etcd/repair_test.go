@@ -89,7 +89,7 @@ func TestReadPeers_UnusableMetrics(t *testing.T) {
 		},
 		"of something else entirely": {http.StatusOK, "up 1\n", "belong to a different member"},
 		"of an error":                {http.StatusServiceUnavailable, metricsOfA(1), "503"},
-		"of garbage":                 {http.StatusOK, "<html>", "parse"},
+		"of garbage":                 {http.StatusOK, "etcd_server_id <html>", "parse"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := read(t, test.status, test.metrics)

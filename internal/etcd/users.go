@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/authpb"
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
@@ -58,16 +60,32 @@ func (u *Users) Read(ctx context.Context, known *permissions.Store) (*permission
 	if known != nil && known.ClusterID == s.ClusterID && known.Revision == s.Revision && known.Enabled == s.Enabled {
 		return known, nil
 	}
-	if err := u.readUsers(ctx, s); err != nil {
+	budget := storeBudget(maxStore)
+	if err := u.readUsers(ctx, s, &budget); err != nil {
 		return nil, err
 	}
-	if err := u.readRoles(ctx, s); err != nil {
+	if err := u.readRoles(ctx, s, &budget); err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-func (u *Users) readUsers(ctx context.Context, s *permissions.Store) error {
+// maxStore limits the memory for the roles of all users and the permissions of all roles, which come in many answers.
+const maxStore = 32 << 20
+
+// storeBudget is what is left of maxStore.
+type storeBudget int
+
+func (b *storeBudget) spend(bytes, entries int) error {
+	const entryBytes = 64
+	*b -= storeBudget(bytes + entries*entryBytes)
+	if *b < 0 {
+		return fmt.Errorf("read the users and roles: %w of %d MiB", ErrAnswerTooLarge, maxStore>>20)
+	}
+	return nil
+}
+
+func (u *Users) readUsers(ctx context.Context, s *permissions.Store, budget *storeBudget) error {
 	list, err := inTime(ctx, u.client.UserList)
 	if err != nil {
 		return fmt.Errorf("list the users: %w", err)
@@ -80,11 +98,14 @@ func (u *Users) readUsers(ctx context.Context, s *permissions.Store) error {
 			return fmt.Errorf("read the user %s: %w", name, err)
 		}
 		s.Users[name] = user.Roles
+		if err := budget.spend(proto.Size((*etcdserverpb.AuthUserGetResponse)(user)), len(user.Roles)); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func (u *Users) readRoles(ctx context.Context, s *permissions.Store) error {
+func (u *Users) readRoles(ctx context.Context, s *permissions.Store, budget *storeBudget) error {
 	list, err := inTime(ctx, u.client.RoleList)
 	if err != nil {
 		return fmt.Errorf("list the roles: %w", err)
@@ -102,6 +123,9 @@ func (u *Users) readRoles(ctx context.Context, s *permissions.Store) error {
 		}
 		for _, p := range role.Perm {
 			s.Roles[name] = append(s.Roles[name], rangeOf(p))
+		}
+		if err := budget.spend(proto.Size((*etcdserverpb.AuthRoleGetResponse)(role)), len(role.Perm)); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -66,7 +66,7 @@ func minorNumber(version string) string {
 
 // httpClient is used so rarely that no connection is kept.
 func httpClient(t Target, credentials *tls.Config) (client *http.Client, url string) {
-	transport := &http.Transport{DisableKeepAlives: true}
+	transport := &http.Transport{DisableKeepAlives: true, MaxResponseHeaderBytes: httpclient.MaxHeaderBytes}
 	address := cmp.Or(t.HTTPAddress, t.Address)
 	if credentials == nil {
 		return httpclient.New(transport), "http://" + address

@@ -3,6 +3,10 @@ package httpclient
 
 import "net/http"
 
+// MaxHeaderBytes limits the headers that the operator reads from a Pod. Go's default of 10 MiB takes many times that
+// once it is decoded.
+const MaxHeaderBytes = 64 << 10
+
 // New returns a client that follows no redirect: it returns that response as it is. Tenants choose the images and
 // addresses that the operator connects to, and a redirect would let them send it to any other address in its network.
 //

@@ -40,3 +40,14 @@ func TestHides(t *testing.T) {
 		}
 	}
 }
+
+func FuzzParse(f *testing.F) {
+	f.Add(`{"level":"fatal","msg":"failed to open","error":"bad \"page\"","size":3}`)
+	f.Add("2027-01-01T00:00:00Z\twarn\traft\tetcdserver/raft.go:12\tslow\t{\"took\": \"1s\"}\n")
+	f.Add(`vel":"fatal","msg":"cut at any byt`)
+	f.Fuzz(func(t *testing.T, text string) {
+		if line := Parse(text); len(line) > len(text)/4 {
+			t.Errorf("%q has %d fields", text, len(line))
+		}
+	})
+}

@@ -67,3 +67,16 @@ func TestParseRefuses(t *testing.T) {
 		}
 	}
 }
+
+func FuzzSchedule(f *testing.F) {
+	for _, text := range []string{"0 2 * * 6,7", "*/15 1-5 * JAN mon-7/2", "@daily", "@every 1h", "0 0 30 2 *"} {
+		f.Add(text)
+	}
+	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	f.Fuzz(func(t *testing.T, text string) {
+		schedule, err := Schedule(text, nil, now)
+		if err == nil && !schedule.Next(now).After(now) {
+			t.Errorf("%q was accepted, but next occurs at %s", text, schedule.Next(now))
+		}
+	})
+}

@@ -183,15 +183,16 @@ var errNoMetric = errors.New("etcd has no such metric")
 func (c *Conn) gauge(ctx context.Context, name string) (float64, error) {
 	web := httpclient.New(&http.Transport{
 		DialContext: c.access.dial, TLSClientConfig: c.tls, DisableKeepAlives: true,
+		MaxResponseHeaderBytes: httpclient.MaxHeaderBytes,
 	})
 	body, err := metrics.Open(ctx, web, c.url.JoinPath("metrics").String())
 	if err != nil {
 		return 0, err
 	}
 	defer func() { _ = body.Close() }() // it was only read
-	families, err := metrics.Parse(body)
+	families, err := metrics.ParseLimitedSamples(body, name)
 	if found := families[name].GetMetric(); len(found) > 0 {
-		return found[0].GetGauge().GetValue(), nil
+		return found[0].GetUntyped().GetValue(), nil
 	}
 	return 0, cmp.Or(err, errNoMetric)
 }

@@ -75,7 +75,8 @@ func newConn(a Access, address string, patience time.Duration) (*Conn, error) {
 		}
 		transport = credentials.NewTLS(c.tls)
 	}
-	c.conn, err = grpc.NewClient("passthrough:///"+u.Host, grpc.WithTransportCredentials(transport),
+	options := []grpc.DialOption{
+		grpc.WithTransportCredentials(transport),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: etcd.KeepaliveTime, Timeout: etcd.KeepaliveTimeout}),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
 			if c.dialed.Swap(true) {
@@ -86,7 +87,12 @@ func newConn(a Access, address string, patience time.Duration) (*Conn, error) {
 			conn, err := a.dial(ctx, "tcp", u.Host)
 			c.accepted.Store(err == nil)
 			return conn, err
-		}))
+		}),
+	}
+	if a.limited {
+		options = append(options, etcd.AnswerLimits()...)
+	}
+	c.conn, err = grpc.NewClient("passthrough:///"+u.Host, options...)
 	return c, err
 }
 

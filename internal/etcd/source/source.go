@@ -34,6 +34,8 @@ type Access struct {
 
 	// tokens are shared between connections, or nil.
 	tokens *tokenCache
+	// limited applies the operator's limits to the answers. The Pod that copies the source has none.
+	limited bool
 }
 
 // Answer is the state of a source, as a quorum has confirmed it.

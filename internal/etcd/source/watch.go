@@ -55,6 +55,7 @@ func NewClient(wake func(cluster string)) Client {
 // Ask implements Client.
 func (cl *client) Ask(ctx context.Context, a Access, id uint64) (Answer, error) {
 	a.tokens = &cl.tokens
+	a.limited = true
 	c, answer, err := Open(ctx, a, id)
 	if err != nil {
 		return Answer{}, err
@@ -65,6 +66,7 @@ func (cl *client) Ask(ctx context.Context, a Access, id uint64) (Answer, error) 
 
 // Lift implements Client.
 func (*client) Lift(ctx context.Context, a Access, id, fence uint64) error {
+	a.limited = true
 	c, err := tryEach(ctx, a, id, func(c *Conn) error {
 		return c.changeFence(ctx, "lift the fence", etcdserverpb.AlarmRequest_DEACTIVATE, fence)
 	})
@@ -76,6 +78,7 @@ func (*client) Lift(ctx context.Context, a Access, id, fence uint64) error {
 
 // Watch implements Client.
 func (cl *client) Watch(ctx context.Context, cluster string, a Access, id uint64) []Presence {
+	a.limited = true
 	var found []Presence
 	for _, w := range cl.retain(cluster, a, id) {
 		select {

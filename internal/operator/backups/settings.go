@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quantity"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -33,7 +34,7 @@ func RecordedSettings(cronJob *batchv1.CronJob) *Settings {
 		return nil
 	}
 	var recorded *Settings
-	if json.Unmarshal([]byte(cronJob.Annotations[jobs.AnnotationSettings]), &recorded) != nil {
+	if quantity.Unmarshal([]byte(cronJob.Annotations[jobs.AnnotationSettings]), &recorded) != nil {
 		return nil
 	}
 	return recorded

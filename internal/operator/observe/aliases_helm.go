@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,12 +40,21 @@ func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name strin
 	if err := getObject(ctx, o.Live, c, latest.Name, &secret); err != nil {
 		return network.HelmRelease{}, fmt.Errorf("read Helm release %s: %w", name, err)
 	}
-	release, err := network.ParseRelease(&secret)
+	release, err := parseOneAtATime(&secret)
 	if err != nil {
 		log.FromContext(ctx).Error(err, "Judging the Service by its labels instead")
 	}
 	o.memoryOf(c).helmReleases = copyWith(known, name, knownRelease{release, latest.UID})
 	return release, nil
+}
+
+// parsing keeps many workers from each unpacking a large release at the same time.
+var parsing sync.Mutex
+
+func parseOneAtATime(secret *corev1.Secret) (network.HelmRelease, error) {
+	parsing.Lock()
+	defer parsing.Unlock()
+	return network.ParseRelease(secret)
 }
 
 // latestRevision returns the metadata of the release's newest Secret, or nil if it has none.

@@ -3,10 +3,14 @@ package observe
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/internal/cluster/usage"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
 // Prober takes the readings of a member that an etcd.Client does not provide. It must be safe for concurrent use.
@@ -40,11 +44,15 @@ func (*networkProber) Handshake(ctx context.Context, address string, certificate
 }
 
 func (*networkProber) ReadPeers(ctx context.Context, address string, member uint64) (etcd.PeerReading, error) {
-	return etcd.ReadPeers(ctx, address, member)
+	reading, err := etcd.ReadPeers(ctx, address, member)
+	logOversized(ctx, address, err)
+	return reading, err
 }
 
 func (*networkProber) ReadLinks(ctx context.Context, address string, member uint64) (map[uint64]bool, error) {
-	return etcd.ReadLinks(ctx, address, member)
+	links, err := etcd.ReadLinks(ctx, address, member)
+	logOversized(ctx, address, err)
+	return links, err
 }
 
 func (p *networkProber) ReadLoad(ctx context.Context, address string, member uint64) (usage.Load, error) {
@@ -59,4 +67,11 @@ func (*networkProber) Time(
 	ctx context.Context, limit time.Duration, call func(context.Context) error,
 ) (time.Duration, error) {
 	return ownClock(ctx, limit, call)
+}
+
+// logOversized explains why a member's metrics count as unknown. Other causes show in the member's health.
+func logOversized(ctx context.Context, address string, err error) {
+	if errors.Is(err, metrics.ErrTooLarge) {
+		log.FromContext(ctx).Info("Ignoring a member's metrics", "address", address, "cause", err.Error())
+	}
 }

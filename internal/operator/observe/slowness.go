@@ -39,7 +39,9 @@ func (o *Observer) readLoads(ctx context.Context, c *state.Cluster) map[uint64]u
 			continue
 		}
 		wg.Go(func() {
-			load, err := o.Prober.ReadLoad(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort)), m.ID)
+			address := net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort))
+			load, err := o.Prober.ReadLoad(ctx, address, m.ID)
+			logOversized(ctx, address, err)
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quantity"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -91,7 +92,7 @@ func (s appliedSpec) options() v1alpha1.EtcdOptions {
 // RecordedVolumeSize returns the volume size in bytes that a Pod was rendered from, or 0 if it is not recorded.
 func RecordedVolumeSize(applied string) int64 {
 	var a appliedSpec
-	if err := json.Unmarshal([]byte(applied), &a); err != nil {
+	if err := quantity.Unmarshal([]byte(applied), &a); err != nil {
 		return 0
 	}
 	return a.VolumeSize

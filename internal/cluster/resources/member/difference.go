@@ -1,7 +1,6 @@
 package member
 
 import (
-	"encoding/json"
 	"maps"
 	"slices"
 
@@ -9,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quantity"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -64,7 +64,7 @@ func Edited(c *v1alpha1.EtcdCluster, version, applied string) state.Difference {
 
 func decode(applied string) (appliedSpec, error) {
 	var s appliedSpec
-	err := json.Unmarshal([]byte(applied), &s)
+	err := quantity.Unmarshal([]byte(applied), &s)
 	return s, err
 }
 

@@ -116,3 +116,27 @@ func TestParseLatch_InconsistentRecord(t *testing.T) {
 		})
 	}
 }
+
+// Anyone who can edit the namespace can write any value.
+func FuzzParseLatch(f *testing.F) {
+	c := spectest.Cluster()
+	latch := records.NewLatch(c, 1, spectest.Token, 3, "3.6.16")
+	latch.Launched, latch.Snapshots, latch.StaleVoters = []uint64{0xabc, 1}, []uint64{1}, []uint64{1}
+	latch.Template, latch.Canaries.Spec = `{"version":"3.6.16"}`, "spec"
+	stored := records.Latch(c, latch)
+	for key, value := range stored.Data {
+		f.Add(key, value)
+	}
+	f.Fuzz(func(t *testing.T, key, value string) {
+		edited := stored.DeepCopy()
+		edited.Data[key] = value
+		parsed, err := records.ParseLatch(edited)
+		if err != nil {
+			return
+		}
+		records.LatchMembers(c, parsed)
+		if _, err := records.ParseLatch(records.Latch(c, parsed)); err != nil {
+			t.Errorf("%s=%q was accepted, but not after it was written again: %v", key, value, err)
+		}
+	})
+}
