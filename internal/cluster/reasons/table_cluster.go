@@ -152,8 +152,9 @@ var (
 	_                 = row(Cause{Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, Runbook: "conflicts"})
 	ClientsMustReload = row(Cause{
 		Reason: "ClientsMustReload", Runbook: "certificates",
-		Message: "the client CA is being replaced, and clients that do not reload Secret %s will lose access",
-		Action:  action("Restart the clients that read the CA only at startup, such as kube-apiserver"),
+		Message: "the client CA is being replaced: old certificates still work, but clients that do not reload Secret %s " +
+			"will lose access",
+		Action: action("Restart the clients that read the CA only at startup, such as kube-apiserver"),
 	})
 	UsersHoldRotation = row(Cause{
 		Reason: "UsersHoldRotation", GracePeriod: applied, Runbook: "authentication",

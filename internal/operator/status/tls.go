@@ -130,7 +130,32 @@ func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condi
 		// Between two steps of a rotation the operator waits for nothing, so nothing else would mention it.
 		cond.Reason, cond.Message = v1alpha1.ReasonRotatingCA, change
 	}
-	return withRenewals(cond, problems.Notes())
+	cond = withRenewals(cond, problems.Notes())
+	if cond.Reason == v1alpha1.ReasonRotatingCA && acceptsOldCA(c) {
+		cond.Message = reasons.Join(cond.Message, oldCertificatesWork)
+	}
+	return cond
+}
+
+// oldCertificatesWork is what someone who rotates the CAs after a leak needs to know.
+const oldCertificatesWork = "Old certificates still work until the rotation has finished"
+
+// acceptsOldCA reports whether a member trusts a CA that is being replaced, and that has not expired.
+func acceptsOldCA(c *state.Cluster) bool {
+	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
+		a := c.TLS.CA(side)
+		if a.Next != nil && c.Now.Before(a.Signer.NotAfter) {
+			return true
+		}
+		staying := cmp.Or(a.Next, &a.Signer).Identities
+		isOld := func(identity string) bool { return !slices.Contains(staying, identity) }
+		for _, p := range c.Pods() {
+			if slices.ContainsFunc(c.TLS.Trusts[p.Trust].Identities[side], isOld) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // withRenewals adds the renewals in progress to a CertificatesValid condition that is True.

@@ -75,7 +75,7 @@ func TestCertificatesValid(t *testing.T) {
 			[]string{"members are loading renewed certificates: demo-0, demo-1, demo-2"},
 		},
 		"a rotation": {
-			rotating(), nil, "True RotatingCA", []string{"the client CA is being rotated"},
+			rotating(), nil, "True RotatingCA", []string{"the client CA is being rotated", oldCertificatesWork},
 		},
 		"unrelated failures are ignored": {
 			statetest.Formed(3).TLS(),
