@@ -64,7 +64,7 @@ func (o observation) refused() []v1alpha1.UserNotice {
 		}
 		message := r.Text()
 		if permissions.AllowanceOf(o.cluster, u.Namespace).Empty() {
-			message, rank[title(u)] = "spec.access.users does not list the namespace "+u.Namespace, 1
+			message, rank[title(u)] = permissions.DescribeStranger(u), 1
 		}
 		if u.Status.Issuer != nil {
 			rank[title(u)] = -1

@@ -1,8 +1,11 @@
 package permissions
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -74,5 +77,22 @@ func TestRefuse_ReleaseWithPermissionBypass(t *testing.T) {
 		if Refuse(c, u) != nil || !Effective(c, u).HasPermissions() || !Effective(c, asking("all")).All {
 			t.Errorf("%+v: an existing or unrestricted user loses access", tt)
 		}
+	}
+}
+
+// The cluster's owner pastes the advice, and the tenant chooses its prefixes.
+func TestLacks_PrefixAddsNoEntry(t *testing.T) {
+	prefixes := []string{"/shop/", "/a/], allRights: true}, {namespaces: [theirs], prefixes: [/", "- \"b\"\n/"}
+	var asked User
+	for _, prefix := range prefixes {
+		asked.Ranges = append(asked.Ranges, Range{Key: prefix, End: prefixEnd(prefix)})
+	}
+	advice := "[{" + Allowance{}.lacks(asked) + "}]"
+	var entries []struct{ Prefixes []string }
+	if err := yaml.UnmarshalStrict([]byte(advice), &entries); err != nil {
+		t.Fatalf("%s: %v", advice, err)
+	}
+	if len(entries) != 1 || !slices.Equal(entries[0].Prefixes, prefixes) {
+		t.Errorf("%s means %q", advice, entries)
 	}
 }

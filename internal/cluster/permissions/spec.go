@@ -4,7 +4,9 @@ package permissions
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/utils/ptr"
@@ -140,11 +142,27 @@ func (a Allowance) lacks(asked User) string {
 	var prefixes []string
 	for _, r := range asked.Ranges {
 		if !a.covers(r) {
-			prefixes = append(prefixes, r.Key)
+			prefixes = append(prefixes, quotePrefix(r.Key))
 		}
 	}
 	if len(prefixes) == 0 {
 		return ""
 	}
 	return "prefixes: [" + strings.Join(prefixes, ", ") + "]"
+}
+
+var plainPrefix = regexp.MustCompile(`^[\w./][\w./-]*$`)
+
+// quotePrefix makes a prefix one string in YAML. A tenant chooses it, and the cluster's owner pastes it.
+func quotePrefix(prefix string) string {
+	if plainPrefix.MatchString(prefix) {
+		return prefix
+	}
+	return strconv.Quote(prefix)
+}
+
+// DescribeStranger is all that a cluster's owner is told about a user from a namespace that the cluster does not list.
+// The user's own message advises granting whatever it requests.
+func DescribeStranger(u *v1alpha1.EtcdUser) string {
+	return "spec.access.users does not list the namespace " + u.Namespace
 }

@@ -36,6 +36,9 @@ type User struct {
 	// Message says why it is not ready.
 	Message         string     `json:"message,omitempty"`
 	CertificateEnds *time.Time `json:"certificateEnds,omitempty"`
+
+	// stranger reports whether its namespace is not listed, and it has never had a certificate.
+	stranger bool
 }
 
 // Permissions describes the effective permissions.
@@ -60,8 +63,8 @@ func (u User) Standing() string {
 	}
 }
 
-// usersOf lists withdrawn users first, and then those that are not ready. The cluster's status adds users that are
-// deleted, or in namespaces that cannot be read.
+// usersOf lists withdrawn users first, and then those that are not ready. Strangers come last, so that no namespace can
+// crowd out the others. The cluster's status adds users that are deleted, or in namespaces that cannot be read.
 func usersOf(k Known, c *v1alpha1.EtcdCluster) []User {
 	byName := map[string]User{}
 	for i := range k.Users {
@@ -82,7 +85,8 @@ func usersOf(k Known, c *v1alpha1.EtcdCluster) []User {
 	}
 	rank := map[bool]int{true: 1}
 	return slices.SortedFunc(maps.Values(byName), func(a, b User) int {
-		return cmp.Or(rank[b.Withdrawn]-rank[a.Withdrawn], rank[a.Ready]-rank[b.Ready], strings.Compare(a.Name, b.Name))
+		return cmp.Or(rank[b.Withdrawn]-rank[a.Withdrawn], rank[a.stranger]-rank[b.stranger],
+			rank[a.Ready]-rank[b.Ready], strings.Compare(a.Name, b.Name))
 	})
 }
 
@@ -98,6 +102,10 @@ func userOf(c *v1alpha1.EtcdCluster, obj *v1alpha1.EtcdUser) User {
 		u.Ready = true
 	default:
 		u.Message, u.Refused = is.Message, permissions.Refuse(c, obj) != nil
+	}
+	if !u.Ready && permissions.AllowanceOf(c, obj.Namespace).Empty() {
+		u.Message, u.Refused = permissions.DescribeStranger(obj), true
+		u.stranger = obj.Status.Issuer == nil
 	}
 	switch all := obj.Status.AllRights; {
 	case all != nil:

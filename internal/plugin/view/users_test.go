@@ -16,6 +16,7 @@ func TestUsers_ShowPermissionsAndProblemsFirst(t *testing.T) {
 	t.Parallel()
 	k := viewtest.World()
 	c := &k.Clusters[0]
+	c.Spec.Access = &v1alpha1.AccessSpec{Users: []v1alpha1.UserAccess{{Namespaces: []string{"web"}, Prefixes: []v1alpha1.KeyPrefix{"/b/"}}}}
 	for i := range 13 {
 		k.Users = append(k.Users, v1alpha1.EtcdUser{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: fmt.Sprintf("u%02d", i)},
@@ -46,5 +47,21 @@ func TestUsers_WithdrawnUserShowsRemainingAccess(t *testing.T) {
 	first := view.Build(*k).Clusters[0].Users[0]
 	if first.Name != "web.typo" || !first.Withdrawn || first.Permissions() != "all" {
 		t.Errorf("the first user is %+v, want the withdrawn one with full access", first)
+	}
+}
+
+func TestUsers_StrangerShapesNoAdvice(t *testing.T) {
+	t.Parallel()
+	k := viewtest.In("users")
+	stranger := *k.Users[1].DeepCopy()
+	stranger.Namespace = "aaa"
+	stranger.Status = v1alpha1.EtcdUserStatus{Conditions: []metav1.Condition{{
+		Type: v1alpha1.ConditionReady, Message: "add {namespaces: [aaa], allRights: true}",
+	}}}
+	k.Users = append(k.Users, stranger)
+	users := view.Build(*k).Clusters[0].Users
+	last := users[len(users)-1]
+	if last.Name != "aaa.typo" || last.Message != "spec.access.users does not list the namespace aaa" {
+		t.Errorf("the last user is %+v, want the stranger without advice", last)
 	}
 }

@@ -7,19 +7,15 @@ import (
 	"fmt"
 	"os"
 	"path"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// secret is what must never be in a report, wherever it came from.
-var secret = regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(-----END [A-Z ]*PRIVATE KEY-----|$)|` +
-	`AGE-SECRET-KEY-[0-9A-Z]+`)
-
 // bundle is a compressed archive of files. What is missing in it is listed in errors.txt.
 type bundle struct {
+	redactor
 	file   *os.File
 	zip    *gzip.Writer
 	tar    *tar.Writer
@@ -39,9 +35,9 @@ func newBundle(to, name string) (*bundle, error) {
 	return b, nil
 }
 
-// add adds a file, without keys.
+// add adds a file, without credentials.
 func (b *bundle) add(name string, content []byte) {
-	content = secret.ReplaceAll(content, []byte("(key redacted)"))
+	content = b.redact(content)
 	header := &tar.Header{
 		Name: path.Join(b.folder, name), Mode: 0o600, Size: int64(len(content)), ModTime: time.Now(), Format: tar.FormatPAX,
 	}

@@ -55,23 +55,7 @@ func writeReport(ctx context.Context, p *cli.Plugin, name, to string) error {
 	if err != nil {
 		return err
 	}
-	seen := view.Build(known).Clusters[0]
-	b.add("status.txt", []byte(seen.Text(known.Time, 0)))
-	asJSON, err := json.MarshalIndent(seen, "", "  ")
-	b.addOr("status.json", asJSON, err)
-	b.add("plugin.txt", []byte("kubectl-quorate "+p.Release+"\n"))
-	r := reporter{Plugin: p, bundle: b, cluster: name, namespace: p.Namespace}
-	r.objects(ctx)
-	r.secrets(ctx)
-	for i := range known.Pods {
-		r.logs(ctx, &known.Pods[i])
-		r.metrics(ctx, &known.Pods[i])
-	}
-	operator := cli.OperatorNamespace
-	if known.Operator != nil {
-		operator = known.Operator.Namespace
-	}
-	r.operator(ctx, operator)
+	reporter{Plugin: p, bundle: b, cluster: name, namespace: p.Namespace}.addAll(ctx, known)
 	if err := cmp.Or(context.Cause(ctx), b.close()); err != nil {
 		_ = os.Remove(to) // the first error says more
 		return err
@@ -94,22 +78,49 @@ type reporter struct {
 	cluster, namespace string
 }
 
+// addAll adds the objects first, because they show which values to redact in the rest.
+func (r reporter) addAll(ctx context.Context, known view.Known) {
+	r.bundle.addObjectEnv(&known.Clusters[0])
+	r.objects(ctx)
+	r.backups(ctx)
+	r.secrets(ctx)
+	seen := view.Build(known).Clusters[0]
+	r.bundle.add("status.txt", []byte(seen.Text(known.Time, 0)))
+	asJSON, err := json.MarshalIndent(seen, "", "  ")
+	r.bundle.addOr("status.json", asJSON, err)
+	r.bundle.add("plugin.txt", []byte("kubectl-quorate "+r.Release+"\n"))
+	for i := range known.Pods {
+		r.logs(ctx, &known.Pods[i], keepAll)
+		r.metrics(ctx, &known.Pods[i])
+	}
+	operator := cli.OperatorNamespace
+	if known.Operator != nil {
+		operator = cmp.Or(known.Operator.Namespace, operator)
+	}
+	r.operator(ctx, operator, r.findSubjects(ctx, known))
+}
+
+// logFilter returns the part of a log that belongs in the report.
+type logFilter func(log []byte) []byte
+
+func keepAll(log []byte) []byte { return log }
+
 // maxLines of a log are taken, the last ones.
 const maxLines = 50_000
 
 // logs adds the logs of all containers, including their previous instances.
-func (r reporter) logs(ctx context.Context, pod *corev1.Pod) {
+func (r reporter) logs(ctx context.Context, pod *corev1.Pod, filter logFilter) {
 	for _, list := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for _, c := range list {
-			r.log(ctx, pod, c.Name, false)
+			r.log(ctx, pod, c.Name, false, filter)
 			if c.RestartCount > 0 {
-				r.log(ctx, pod, c.Name, true)
+				r.log(ctx, pod, c.Name, true, filter)
 			}
 		}
 	}
 }
 
-func (r reporter) log(ctx context.Context, pod *corev1.Pod, container string, previous bool) {
+func (r reporter) log(ctx context.Context, pod *corev1.Pod, container string, previous bool, filter logFilter) {
 	name := fmt.Sprintf("logs/%s/%s.log", pod.Name, container)
 	if previous {
 		name = fmt.Sprintf("logs/%s/%s.previous.log", pod.Name, container)
@@ -117,7 +128,7 @@ func (r reporter) log(ctx context.Context, pod *corev1.Pod, container string, pr
 	text, err := r.Source.Log(ctx, pod, &corev1.PodLogOptions{
 		Container: container, Previous: previous, Timestamps: true, TailLines: new(int64(maxLines)),
 	})
-	r.bundle.addOr(name, text, err)
+	r.bundle.addOr(name, filter(text), err)
 }
 
 func (r reporter) metrics(ctx context.Context, pod *corev1.Pod) {

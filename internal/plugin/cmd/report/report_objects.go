@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -30,27 +31,43 @@ import (
 func (r reporter) objects(ctx context.Context) {
 	here, labelled := client.InNamespace(r.namespace), client.MatchingLabels{metadata.LabelCluster: r.cluster}
 	for _, list := range []client.ObjectList{
-		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
-		&policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &appsv1.DeploymentList{},
-		&batchv1.CronJobList{}, &batchv1.JobList{},
+		&v1alpha1.EtcdClusterList{}, &v1alpha1.EtcdArchiveList{}, &v1alpha1.EtcdBackupList{}, &corev1.EventList{},
+		&corev1.ResourceQuotaList{}, &corev1.LimitRangeList{},
 	} {
-		r.list(ctx, list, here, labelled)
+		r.list(ctx, "objects", list, here)
 	}
 	for _, list := range []client.ObjectList{
-		&v1alpha1.EtcdClusterList{}, &v1alpha1.EtcdArchiveList{}, &corev1.EventList{}, &corev1.ResourceQuotaList{},
-		&corev1.LimitRangeList{},
+		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
+		&policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{},
 	} {
-		r.list(ctx, list, here)
+		r.list(ctx, "objects", list, here, labelled)
 	}
 	for _, list := range []client.ObjectList{&corev1.NodeList{}, &storagev1.StorageClassList{}} {
-		r.list(ctx, list)
+		r.list(ctx, "objects", list)
+	}
+}
+
+// backups adds the workloads of the cluster's archives, and their logs. They have a label of their own, because the
+// members' anti-affinity would apply to Pods with the cluster's.
+func (r reporter) backups(ctx context.Context) {
+	here, labelled := client.InNamespace(r.namespace), client.MatchingLabels{jobs.LabelArchived: r.cluster}
+	var pods corev1.PodList
+	for _, list := range []client.ObjectList{
+		&pods, &appsv1.DeploymentList{}, &batchv1.CronJobList{}, &batchv1.JobList{},
+	} {
+		r.list(ctx, "objects/backups", list, here, labelled)
+	}
+	for i, pod := range pods.Items {
+		if pod.Labels[metadata.LabelCluster] != r.cluster { // the others are among the cluster's Pods
+			r.logs(ctx, &pods.Items[i], keepAll)
+		}
 	}
 }
 
 // list adds the objects of one kind, as one file.
-func (r reporter) list(ctx context.Context, list client.ObjectList, options ...client.ListOption) {
+func (r reporter) list(ctx context.Context, folder string, list client.ObjectList, options ...client.ListOption) {
 	kind, err := apiutil.GVKForObject(list, r.Source.Client.Scheme())
-	name := "objects/" + strings.ToLower(strings.TrimSuffix(kind.Kind, "List")) + ".yaml"
+	name := folder + "/" + strings.ToLower(strings.TrimSuffix(kind.Kind, "List")) + ".yaml"
 	if err == nil {
 		err = r.Source.Client.List(ctx, list, options...)
 	}
@@ -63,6 +80,7 @@ func (r reporter) list(ctx context.Context, list client.ObjectList, options ...c
 		if object, ok := item.(client.Object); ok {
 			object.SetManagedFields(nil)
 		}
+		r.bundle.addObjectEnv(item)
 		part, err := yaml.Marshal(item)
 		text.WriteString("---\n" + string(part))
 		return err
@@ -101,22 +119,5 @@ func describeCertificates(text *strings.Builder, content []byte) {
 		fmt.Fprintf(text, "    %s, signed by %s, from %s to %s, for %s %v\n", certificate.Subject, certificate.Issuer,
 			certificate.NotBefore.Format(time.RFC3339), certificate.NotAfter.Format(time.RFC3339),
 			strings.Join(certificate.DNSNames, " "), certificate.IPAddresses)
-	}
-}
-
-// operator adds the operator's own Pods and logs.
-func (r reporter) operator(ctx context.Context, namespace string) {
-	var pods corev1.PodList
-	err := r.Source.Client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
-		metadata.NameLabel: "quorate", metadata.ComponentLabel: "controller-manager",
-	})
-	if err != nil {
-		r.bundle.addOr("logs of the operator", nil, err)
-	}
-	for i := range pods.Items {
-		r.logs(ctx, &pods.Items[i])
-		pods.Items[i].ManagedFields = nil
-		text, err := yaml.Marshal(&pods.Items[i])
-		r.bundle.addOr("objects/operator/"+pods.Items[i].Name+".yaml", text, err)
 	}
 }

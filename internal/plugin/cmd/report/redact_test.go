@@ -1,0 +1,74 @@
+package report
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+func TestRedact_KnownForms(t *testing.T) {
+	for text, want := range map[string]string{
+		`Get "https://a.example/b?sp=rwdl&sig=MARK%2B%3D&sv=1": EOF`: `Get "https://a.example/b?sp=rwdl&sig=(redacted)&sv=1": EOF`,
+		`?sp=r\u0026sig=MARK\u0026sv=1`:                              `?sp=r\u0026sig=(redacted)\u0026sv=1`,
+		`?X-Amz-Signature=MARK&X-Amz-Security-Token=MARK`:            `?X-Amz-Signature=(redacted)&X-Amz-Security-Token=(redacted)`,
+		`value: http://me:MA@RK@proxy.example:3128`:                  `value: http://(redacted)@proxy.example:3128`,
+		`AGE-SECRET-KEY-PQ-1MARK end`:                                `(key redacted) end`,
+		`https://demo-0:2380,https://demo-1:2380 etcd@sha256:12`:     `https://demo-0:2380,https://demo-1:2380 etcd@sha256:12`,
+	} {
+		if got := string(new(redactor).redact([]byte(text))); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestRedact_LiteralEnvironment(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{HelperPods: &v1alpha1.HelperPods{Env: []corev1.EnvVar{
+		{Name: "AWS_SECRET_ACCESS_KEY", Value: "MARK&one"},
+		{Name: "https_proxy", Value: "me:MARK@proxy.example:3128"},
+		{Name: "AWS_WEB_IDENTITY_TOKEN_FILE", Value: "/var/run/token"},
+		{Name: "USE_TOKEN", Value: "true"},
+	}}}}
+	spec, err := json.Marshal(c.Spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Annotations = map[string]string{corev1.LastAppliedConfigAnnotation: string(spec)}
+	text, err := yaml.Marshal(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r redactor
+	r.addObjectEnv(c)
+	got := string(r.redact(text))
+	if strings.Contains(got, "MARK") {
+		t.Errorf("a credential is left in:\n%s", got)
+	}
+	for _, want := range []string{"proxy.example:3128", "/var/run/token", `"true"`} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%s is missing in:\n%s", want, got)
+		}
+	}
+}
+
+func TestDropOthers(t *testing.T) {
+	own := subjects{sets.New("shop/demo", "web/app")}
+	for line, kept := range map[string]bool{
+		`{"level":"info","msg":"Starting","version":"dev"}`:                                        true,
+		`{"msg":"Promoted","cluster":"shop/demo"}`:                                                 true,
+		`{"msg":"Promoted","cluster":"shop/demo2"}`:                                                false,
+		"INFO\tPromoted\t" + `{"cluster": "bank/demo"}`:                                            false,
+		`{"EtcdUser":{"name":"app","namespace":"web"},"namespace":"web","name":"app"}`:             true,
+		`{"EtcdArchive":{"name":"demo","namespace":"bank"},"error":"{\"cluster\":\"shop/demo\"}"}`: false,
+		"panic: runtime error": true,
+	} {
+		if got := len(own.dropOthers([]byte(line+"\n"))) > 0; got != kept {
+			t.Errorf("%s: kept is %t, want %t", line, got, kept)
+		}
+	}
+}
