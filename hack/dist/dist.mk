@@ -102,6 +102,7 @@ publish: release-version release-registry bin/release $(if $(SIGN),$(COSIGN)) ##
 		--chart $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --chart $(DIST_DIR)/etcd-cluster-$(CHART_VERSION).tgz \
 		--charts $(CHARTS) --out $(WORK)/published
 	$(if $(SIGN),xargs $(COSIGN) sign --yes $(signer) < $(WORK)/published)
+	$(if $(SIGN),$(COSIGN) sign-blob --yes $(signer) --bundle $(DIST_DIR)/checksums.txt.sigstore.json $(DIST_DIR)/checksums.txt)
 	@printf '%s\n' 'Install it with Helm, or with $(DIST_DIR)/quorate.yaml:' \
 		'  helm upgrade --install quorate $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --namespace quorate-system --create-namespace'
 

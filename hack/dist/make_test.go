@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -110,5 +111,15 @@ func TestMakeDist_LinksToTheCommitUnlessTheVersionIsItsTag(t *testing.T) {
 	output, err := runMake(t, "--dry-run", "dist", "VERSION=v99.0.0", "IMG=registry.invalid/quorate")
 	if err != nil || !strings.Contains(output, "-X main.revision="+commit) || !strings.Contains(output, "|/blob/"+commit+"/|") {
 		t.Errorf("the operator and the alerts do not both link to %s (%v):\n%s", commit, err, output)
+	}
+}
+
+func TestMakePublish_SignsChecksums(t *testing.T) {
+	const signs = "cosign sign-blob --yes %s--bundle dist/checksums.txt.sigstore.json dist/checksums.txt"
+	for sign, want := range map[string]string{"": "", "keyless": fmt.Sprintf(signs, " *"), "my.key": fmt.Sprintf(signs, "--key 'my.key' .*")} {
+		output, err := runMake(t, "--dry-run", "publish", "VERSION=v0.2.0", "REGISTRY=registry.invalid/team", "SIGN="+sign)
+		if err != nil || strings.Contains(output, "sign-blob") != (sign != "") || !regexp.MustCompile(want).MatchString(output) {
+			t.Errorf("SIGN=%s: got error %v, want %q in:\n%s", sign, err, want, output)
+		}
 	}
 }
