@@ -19,7 +19,7 @@ import (
 // time in proportion to the square of a line's labels (expfmt, startLabelName).
 const (
 	maxKept   = 1 << 20
-	maxLabels = 16
+	maxLabels = 8
 )
 
 // ErrTooLarge means that a member's metrics exceed the operator's limits.

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -25,9 +24,6 @@ const (
 	// maxName is the longest name of a Kubernetes object.
 	maxName = 253
 )
-
-// removesMembers matches the manifest of a hook that runs Bitnami's script, or removes members itself.
-var removesMembers = regexp.MustCompile(`etcd/preupgrade\.sh|\bmember[\s"',-]+remove\b`)
 
 // HelmRelease is what matters in the latest revision of a Helm release. It is zero if there is none.
 type HelmRelease struct {
@@ -75,26 +71,29 @@ func unpackRelease(packed []byte) ([]byte, error) {
 
 // hookSearch decodes a list of hooks one at a time, and keeps only the name of the first that removes members.
 type hookSearch struct {
-	found string
-	seen  int
+	found    string
+	searched bool
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (s *hookSearch) UnmarshalJSON(list []byte) error {
+	if s.searched {
+		return errors.New("it has several lists of hooks")
+	}
+	s.searched = true
 	hooks := json.NewDecoder(bytes.NewReader(list))
 	if _, err := hooks.Token(); err != nil {
 		return err
 	}
-	for s.found == "" && hooks.More() {
-		s.seen++
-		if s.seen > maxHooks {
+	for seen := 0; s.found == "" && hooks.More(); seen++ {
+		if seen == maxHooks {
 			return fmt.Errorf("it has more than %d hooks", maxHooks)
 		}
 		var h hook
 		if err := hooks.Decode(&h); err != nil {
 			return err
 		}
-		if slices.ContainsFunc(h.Events[:], runsAgain) && removesMembers.MatchString(h.Manifest) {
+		if slices.ContainsFunc(h.Events[:], runsAgain) && removesMembers(h.Manifest) {
 			s.found = h.Name
 		}
 	}
@@ -109,3 +108,26 @@ type hook struct {
 }
 
 func runsAgain(event string) bool { return event != "" && !strings.HasSuffix(event, "-install") }
+
+// removesMembers reports whether a hook's manifest runs Bitnami's script, or has the words "member remove" in a command
+// or a list of arguments. A regular expression would take seconds for the largest manifest.
+func removesMembers(manifest string) bool {
+	for at := 0; ; {
+		i := strings.Index(manifest[at:], "member")
+		if i < 0 {
+			return strings.Contains(manifest, "etcd/preupgrade.sh")
+		}
+		start := at + i
+		at = start + len("member")
+		next := strings.TrimLeft(manifest[at:], " \t\n\f\r\"',-")
+		isWord := !isWordByte(manifest, start-1) && !isWordByte(manifest, at)
+		if isWord && strings.HasPrefix(next, "remove") && !isWordByte(next, len("remove")) {
+			return true
+		}
+	}
+}
+
+func isWordByte(text string, at int) bool {
+	const wordBytes = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+	return at >= 0 && at < len(text) && strings.IndexByte(wordBytes, text[at]) >= 0
+}

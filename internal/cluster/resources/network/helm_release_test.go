@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"errors"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -47,6 +48,7 @@ func TestParseRelease(t *testing.T) {
 			hook:    "job",
 		},
 		"millions of hooks": {release: func() string { return `{"hooks": [` + fill("{},") + `{}]}` }, wrong: "10000 hooks"},
+		"several lists":     {release: func() string { return `{"hooks": [], "hooks": []}` }, wrong: "several lists"},
 		"invalid UTF-8":     {release: func() string { return `{"name": "` + fill("\xff") + `"}` }, wrong: "UTF-8"},
 		"too large":         {release: func() string { return fill(" ") + fill(" ") + `{}` }, wrong: "32 MiB"},
 	} {
@@ -70,12 +72,17 @@ func TestParseRelease(t *testing.T) {
 }
 
 func FuzzHookSearch(f *testing.F) {
-	f.Add([]byte(`[{"events": ["post-install"]}, ` + removingHook + `]`))
-	f.Add([]byte(`null`))
-	f.Fuzz(func(t *testing.T, list []byte) {
-		var search hookSearch
-		if search.UnmarshalJSON(list) == nil && search.seen > len(list)/2 {
-			t.Errorf("%q has %d hooks", list, search.seen)
+	for _, text := range []string{
+		`[{"events": ["post-install"]}, ` + removingHook + `]`, `null`, "/scripts/etcd/preupgrade.sh", "- member\n- remove",
+		`["member", "remove"]`, "remember remove", "member removed", "memberremove", "member member remove",
+	} {
+		f.Add(text)
+	}
+	removes := regexp.MustCompile(`etcd/preupgrade\.sh|\bmember[\s"',-]+remove\b`)
+	f.Fuzz(func(t *testing.T, text string) {
+		_ = new(hookSearch).UnmarshalJSON([]byte(text)) // it must not panic
+		if got, want := removesMembers(text), removes.MatchString(text); got != want {
+			t.Errorf("%q removes members: got %t, want %t", text, got, want)
 		}
 	})
 }
