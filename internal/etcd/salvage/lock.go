@@ -25,7 +25,7 @@ func Lock(ctx context.Context, target string) (io.Closer, error) {
 		if err == nil {
 			return file, nil
 		}
-		if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.EWOULDBLOCK) {
+		if !mayPass(err) {
 			return nil, fmt.Errorf("lock the database: %w", err)
 		}
 		select {
@@ -34,6 +34,13 @@ func Lock(ctx context.Context, target string) (io.Closer, error) {
 		case <-time.After(lockPoll):
 		}
 	}
+}
+
+// mayPass reports whether the error is a reason to keep waiting. With SELinux, each container that starts relabels the
+// volume for its own Pod, so the job takes it away from this process. Exiting would make the kubelet restart this
+// container, which takes the volume away from the job.
+func mayPass(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.EWOULDBLOCK) || errors.Is(err, fs.ErrPermission)
 }
 
 // tryLock takes a shared lock, which needs no write access, and keeps out the exclusive lock of etcd.
