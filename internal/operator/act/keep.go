@@ -35,8 +35,8 @@ func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.App
 		forClients(network.ClientService(w.cluster), len(s.Avoid) > 0)
 	}
 	for _, slot := range s.Slots {
-		own := network.AwaitNextPod(network.MemberService(w.cluster, slot), slices.Contains(s.Terminating, slot))
-		forClients(own, slices.Contains(s.Avoid, slot))
+		own := network.IncludeStandIn(network.MemberService(w.cluster, slot), s.StandIn && slot == 0)
+		forClients(network.AwaitNextPod(own, slices.Contains(s.Terminating, slot)), slices.Contains(s.Avoid, slot))
 	}
 	err := applyEach(ctx, w, desired)
 	for _, a := range s.Aliases {

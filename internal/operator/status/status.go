@@ -106,11 +106,26 @@ func setMembership(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 		if m.Listed {
 			listed++
 		}
-		if c.Formed() {
-			s.Endpoints = append(s.Endpoints, metadata.ClientURLWith(c.Object, m.Slot, servesTLS(c)))
-		}
+	}
+	for _, m := range publishedVoters(c) {
+		s.Endpoints = append(s.Endpoints, metadata.ClientURLWith(c.Object, m.Slot, servesTLS(c)))
 	}
 	s.Replicas, s.HTTPEndpoints = &listed, httpEndpoints(c)
+}
+
+// publishedVoters are the voters that get an endpoint. A single member keeps its endpoint during a relocation, so its
+// stand-in is returned with slot 0 while that is empty, and is left out otherwise.
+func publishedVoters(c *state.Cluster) []state.Member {
+	switch {
+	case !c.Formed():
+		return nil
+	case health.HasStandIn(c):
+		first := slices.MinFunc(c.Voters(), func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
+		first.Slot = 0
+		return []state.Member{first}
+	default:
+		return c.Voters()
+	}
 }
 
 // httpEndpoints have the port of each voter's Pod, or of its next one. They are nil if all are client URLs.
@@ -119,7 +134,7 @@ func httpEndpoints(c *state.Cluster) (urls []string) {
 	if !c.Formed() || len(c.HTTPPorts(wanted)) == 0 {
 		return nil
 	}
-	for _, m := range c.Voters() {
+	for _, m := range publishedVoters(c) {
 		port := wanted
 		if m.Pod != nil {
 			port = m.Pod.HTTPPort

@@ -18,6 +18,8 @@ type (
 		Prune   bool
 		// Avoid are the slots of the members that no Service for clients leads to.
 		Avoid []int
+		// StandIn means that the Service of slot 0 leads to every voter.
+		StandIn bool
 		// Terminating are the slots whose own Services wait for their next Pod.
 		Terminating []int
 		// HTTPPorts are those that the spec or any Pod has only for HTTP.

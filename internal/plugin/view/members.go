@@ -223,6 +223,9 @@ func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
 			add(Member{Name: gone.Name, ID: gone.MemberID, Message: gone.Reason, Node: ptr.Deref(gone.Node, "")})
 		}
 	}
+	if obj.Status.Leader != nil { // etcd lists them, and a single member's endpoint may lead to its stand-in
+		return list
+	}
 	for slot := range mostEndpoints {
 		if slices.Contains(obj.Status.Endpoints, metadata.ClientURLWith(obj, slot, metadata.ServesTLS(obj))) {
 			add(Member{Name: metadata.MemberName(obj.Name, slot), Message: "its Pod and volume are both gone"})

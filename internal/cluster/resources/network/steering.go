@@ -28,3 +28,11 @@ func AwaitNextPod(svc *corev1.Service, on bool) *corev1.Service {
 	}
 	return svc
 }
+
+// IncludeStandIn makes a single member's Service also lead to the voter that stands in for it during a relocation.
+func IncludeStandIn(svc *corev1.Service, on bool) *corev1.Service {
+	if on {
+		delete(svc.Spec.Selector, metadata.LabelMember)
+	}
+	return svc
+}

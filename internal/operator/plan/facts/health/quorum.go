@@ -2,6 +2,8 @@
 package health
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -76,4 +78,18 @@ func InSurgeSlot(c *state.Cluster, m state.Member) bool { return m.Surge() && m.
 // whole.
 func LacksFormerVoter(c *state.Cluster) bool {
 	return c.VoterCount() < min(c.Replicas(), len(c.MemberServices))
+}
+
+// HasStandIn reports whether an extra voter stands in for a single member that is being relocated. Clients know only
+// the name of slot 0 then, so that name must lead to whichever member serves. This lasts through a scale-up until there
+// is a second voter, and does not apply while several members are scaled down to one.
+func HasStandIn(c *state.Cluster) bool {
+	others := c.MembersWith(func(m state.Member) bool { return !m.Learner && m.Slot != 0 })
+	if len(others) == 0 || slices.ContainsFunc(others, func(m state.Member) bool { return !m.Surge() }) {
+		return false
+	}
+	if c.Replicas() == 1 {
+		return c.VoterCount() <= 2
+	}
+	return c.Etcd.Listed && c.VoterCount() == 1
 }

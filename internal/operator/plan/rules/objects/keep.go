@@ -24,7 +24,7 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.Ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
 			Prune: noMemberRelocates(c) || c.ActiveReseed().Kind() == state.KindTakeover,
-			Avoid: steerClients(w), Terminating: terminatingSlots(c), HTTPPorts: http})
+			Avoid: steerClients(w), Terminating: terminatingSlots(c), StandIn: health.HasStandIn(c), HTTPPorts: http})
 	}
 	w.Ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})
 	w.Ensure(steps.ApplyMetadata{})
@@ -64,7 +64,8 @@ func noMemberRelocates(c *state.Cluster) bool {
 	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
 }
 
-// serviceSlots are the slots that clients reach by an individual name, which are the voters' slots.
+// serviceSlots are the slots that clients reach by an individual name, which are the voters' slots, and that of a
+// single member during its relocation.
 func serviceSlots(c *state.Cluster) []int {
 	if !c.Formed() {
 		return nil
@@ -73,8 +74,11 @@ func serviceSlots(c *state.Cluster) []int {
 	for _, m := range c.Voters() {
 		slots = append(slots, m.Slot)
 	}
+	if health.HasStandIn(c) {
+		slots = append(slots, 0)
+	}
 	slices.Sort(slots)
-	return slots
+	return slices.Compact(slots)
 }
 
 // ownAliases are the aliases for which no one else has created a Service, once clients may connect.
