@@ -77,7 +77,7 @@ func (k *kube) putInZone(name, zone string) {
 // hostFor returns the node on which the Pod can use the disk, or "". A zonal disk follows its Pod.
 func (k *kube) hostFor(pod *corev1.Pod, d *disk) string {
 	if k.cloud != nil && k.cloud.zones[d.node] != "" {
-		for _, node := range k.nodes {
+		for _, node := range append(preferredNodes(pod), k.nodes...) {
 			if k.cloud.zones[node] == k.cloud.zones[d.node] && k.schedulable(node) && pinnedTo(pod, node) {
 				d.node = node
 				break
@@ -88,6 +88,19 @@ func (k *kube) hostFor(pod *corev1.Pod, d *disk) string {
 		return ""
 	}
 	return d.node
+}
+
+// preferredNodes returns the nodes that the Pod prefers by name.
+func preferredNodes(pod *corev1.Pod) (nodes []string) {
+	if pod.Spec.Affinity == nil || pod.Spec.Affinity.NodeAffinity == nil {
+		return nil
+	}
+	for _, term := range pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+		for _, field := range term.Preference.MatchFields {
+			nodes = append(nodes, field.Values...)
+		}
+	}
+	return nodes
 }
 
 // awaitsAutoscaler reports whether the Pod of a new member still lacks a node.

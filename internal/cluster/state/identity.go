@@ -120,8 +120,9 @@ type Start struct {
 	VolumeCheckImage string
 	// CheckOnlyClassless drops that check if the new PVC gets a StorageClass, and so cannot bind the volumes in question.
 	CheckOnlyClassless bool
-	// Node pins the Pod to a node; empty leaves it to the scheduler.
-	Node string
+	// Node pins the Pod to a node; empty leaves it to the scheduler, which then favors PreferredNode.
+	Node          string
+	PreferredNode string
 	// ImageRepository is the operator's own; see Cluster.ImageRepository.
 	ImageRepository string
 	// PlatformIDs leaves user and groups to the platform; see Cluster.PlatformIDs.

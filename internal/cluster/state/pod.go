@@ -115,6 +115,8 @@ type Pod struct {
 	RunningSince time.Time
 	// Pinned is the node that the Pod must be scheduled on; empty if it may run anywhere.
 	Pinned string
+	// Preferred is the node that the operator has asked the scheduler to favor; empty if there is none.
+	Preferred string
 	// Tolerations are those that the Pod was given, by the spec and by admission.
 	Tolerations []corev1.Toleration
 	Ready       bool

@@ -69,7 +69,7 @@ func TestReseed_Holder_HandsOverToFirstMember(t *testing.T) {
 	first := func(node, waiting string, age time.Duration) *statetest.Builder {
 		return statetest.Formed(1).Member(0, func(m *state.Member) {
 			m.Probe, m.Pod.Running, m.Pod.Ready = state.Probe{}, false, false
-			m.Pod.Node, m.Pod.Pinned, m.Pod.Waiting, m.Pod.Created = node, "node-0", waiting, statetest.Now.Add(-age)
+			m.Pod.Node, m.Pod.Preferred, m.Pod.Waiting, m.Pod.Created = node, "node-0", waiting, statetest.Now.Add(-age)
 		}).Unlisted().NotServing()
 	}
 	switched := func(ago time.Duration) *statetest.Builder {
@@ -95,9 +95,44 @@ func TestReseed_Holder_HandsOverToFirstMember(t *testing.T) {
 			if got := holderChange(d); got != row.want {
 				t.Errorf("the holder is %q, want %q", got, row.want)
 			}
-			if start, is := d.Step.(steps.StartMembers); is && start.Members[0].Start.Node != "node-0" {
-				t.Errorf("the member is pinned to %q, want the holder's node", start.Members[0].Start.Node)
+		})
+	}
+}
+
+func TestReseed_Holder_PlacesFirstMember(t *testing.T) {
+	for name, row := range map[string]struct {
+		locks               bool
+		node                state.Node
+		required, preferred string
+	}{
+		"it prefers the holder's node": {node: state.Node{Ready: true}, preferred: "node-0"},
+		"it must see the lock":         {node: state.Node{Ready: true}, locks: true, required: "node-0"},
+		"not a cordoned node":          {node: state.Node{Ready: true, Unschedulable: true}},
+		"an unready node is a fence":   {required: "node-0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := statetest.Formed(1).Unlisted().NotServing().NoPod(0).With(onNodes(2)).Build()
+			c.Nodes["node-0"] = row.node
+			c.Holder = &state.Holder{Pod: holderPod, Volume: c.Members[0].Volume.Name, Node: "node-0", Locks: row.locks}
+			step, starts := plan.Next(c).Step.(steps.StartMembers)
+			if !starts {
+				t.Fatal("the member is not started")
+			}
+			if s := step.Members[0].Start; s.Node != row.required || s.PreferredNode != row.preferred {
+				t.Errorf("it requires %q and prefers %q, want %q and %q", s.Node, s.PreferredNode, row.required, row.preferred)
 			}
 		})
+	}
+}
+
+func TestReseed_Holder_PendingPodLosesItsPreference(t *testing.T) {
+	for node, wantDeleted := range map[string]bool{"": true, "node-0": false} {
+		c := statetest.Formed(1).Member(0, func(m *state.Member) {
+			m.Probe, m.Pod.Running, m.Pod.Ready = state.Probe{}, false, false
+			m.Pod.Node, m.Pod.Preferred = node, "node-0"
+		}).Unlisted().NotServing().With(onNodes(2)).Build()
+		if _, deleted := plan.Next(c).Step.(steps.DeletePod); deleted != wantDeleted {
+			t.Errorf("on the node %q, the Pod is deleted: %t, want %t", node, deleted, wantDeleted)
+		}
 	}
 }

@@ -287,7 +287,7 @@ func TestTakeover_FirstMemberPrefersNodeOfCopy(t *testing.T) {
 			t.Errorf("only the first minute counts as part of the takeover, got %q", heard(d.Problems.Blockers()))
 		}
 		step, _ := d.Step.(steps.StartMembers)
-		if len(step.Members) != 1 || step.Members[0].Start.Node != want || !step.Members[0].Start.Sealed {
+		if len(step.Members) != 1 || step.Members[0].Start.PreferredNode != want || !step.Members[0].Start.Sealed {
 			t.Errorf("want one sealed member on %q, got %+v", want, step)
 		}
 	}

@@ -47,7 +47,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 			ImagePullSecrets:              PullSecrets(c.Spec.Image),
 			Containers:                    []corev1.Container{container(c, i, start)},
 			Volumes:                       volumes(c, i, start.Trust),
-			Affinity:                      affinity(staying(c, i.Slot), template.Affinity, start.Node),
+			Affinity:                      affinity(staying(c, i.Slot), template.Affinity, start),
 			TopologySpreadConstraints:     spreadConstraints(c.Name, template.TopologySpreadConstraints),
 			NodeSelector:                  NodeSelector(template),
 			Tolerations:                   template.Tolerations,
@@ -109,11 +109,13 @@ func PodMetadata(c *v1alpha1.EtcdCluster, i state.Incarnation) metav1.ObjectMeta
 	own := metadata.Merge(labelsOf(c.Name, metadata.ComponentMember), map[string]string{
 		metadata.LabelMember: name, metadata.LabelRole: metadata.RoleLearner, metadata.LabelMemberService: "true",
 	})
+	annotations := metadata.Merge(ownDefaults(c), user.Annotations)
+	initDoNotDisrupt(annotations, c)
 	return metav1.ObjectMeta{
 		Namespace: c.Namespace,
 		Name:      name,
 		Labels:    metadata.Merge(user.Labels, own),
-		Annotations: metadata.Merge(metadata.Merge(ownDefaults(c), user.Annotations), map[string]string{
+		Annotations: metadata.Merge(annotations, map[string]string{
 			metadata.AnnotationGeneration: strconv.FormatInt(i.Generation, 10),
 			metadata.AnnotationToken:      i.Token,
 			metadata.AnnotationSize:       strconv.Itoa(i.Size),

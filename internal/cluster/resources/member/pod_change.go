@@ -48,8 +48,8 @@ func ChangeMetadata(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	metadata.SetAnnotation(pod, metadata.AnnotationApplied, withMetadata(applied, desired))
 }
 
-// RestoreMetadata gives a Pod the labels and annotations back that it records, and lets safe-to-evict follow the
-// cluster's size. It replaces the Pod's maps, and changes neither.
+// RestoreMetadata gives a Pod the labels and annotations back that it records, and lets those for autoscalers
+// follow the cluster's size. It replaces the Pod's maps, and changes neither.
 func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster) {
 	applied, err := decode(pod.GetAnnotations()[metadata.AnnotationApplied])
 	if err != nil {
@@ -62,6 +62,7 @@ func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster) {
 	case value == "true" && !safeToEvict(c):
 		delete(annotations, AnnotationSafeToEvict)
 	}
+	updateDoNotDisrupt(annotations, applied.metadata().Annotations, c)
 	pod.SetLabels(metadata.ApplyEdits(pod.GetLabels(), nil, applied.metadata().Labels))
 	// An annotation with another value stays: a mesh may have rewritten it at the Pod's creation, as Istio does.
 	pod.SetAnnotations(metadata.Merge(metadata.ApplyEdits(annotations, nil, applied.metadata().Annotations), annotations))

@@ -53,6 +53,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		ReadinessBlocker: findReadinessBlocker(pod),
 		NotReadySince:    notReadySince(pod),
 		Pinned:           pinnedNode(pod),
+		Preferred:        preferredNode(pod),
 		Tolerations:      pod.Spec.Tolerations,
 		Quota:            renderedQuota(pod),
 		CountHeld:        r.Flag(metadata.AnnotationCountHeld),

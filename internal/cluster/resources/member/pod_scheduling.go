@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // NodeSelector is the user's, and keeps Pods off Windows nodes: the scheduler does not look at an image's system.
@@ -14,9 +15,9 @@ func NodeSelector(user v1alpha1.PodSpec) map[string]string {
 	return metadata.Merge(map[string]string{corev1.LabelOSStable: string(corev1.Linux)}, user.NodeSelector)
 }
 
-// affinity is the user's, with soft anti-affinity to these members where the user gave none, and pinned to a node when
-// one is named.
-func affinity(others *metav1.LabelSelector, user *corev1.Affinity, node string) *corev1.Affinity {
+// affinity is the user's, with soft anti-affinity to these members where the user gave none, and with the node that
+// start requires or prefers.
+func affinity(others *metav1.LabelSelector, user *corev1.Affinity, start state.Start) *corev1.Affinity {
 	out := &corev1.Affinity{}
 	if user != nil {
 		out = user.DeepCopy()
@@ -24,8 +25,11 @@ func affinity(others *metav1.LabelSelector, user *corev1.Affinity, node string) 
 	if out.PodAntiAffinity == nil {
 		out.PodAntiAffinity = apart(others)
 	}
-	if node != "" {
-		out.NodeAffinity = pinned(out.NodeAffinity, node)
+	switch {
+	case start.Node != "":
+		out.NodeAffinity = pinned(out.NodeAffinity, start.Node)
+	case start.PreferredNode != "":
+		out.NodeAffinity = preferNode(out.NodeAffinity, start.PreferredNode)
 	}
 	return out
 }
@@ -74,9 +78,7 @@ func memberSelector(cluster string) *metav1.LabelSelector {
 // pinned adds the node to every required term: terms are alternatives, so a term of its own would widen the choice.
 // A term without any requirement matches no node and must not become one that does.
 func pinned(user *corev1.NodeAffinity, node string) *corev1.NodeAffinity {
-	byName := corev1.NodeSelectorRequirement{
-		Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node},
-	}
+	byName := matchNodeName(node)
 	out := &corev1.NodeAffinity{}
 	if user != nil {
 		out = user
@@ -95,6 +97,21 @@ func pinned(user *corev1.NodeAffinity, node string) *corev1.NodeAffinity {
 		}
 	}
 	return out
+}
+
+// preferNode adds a preference for the node, with the highest weight, after the user's.
+func preferNode(user *corev1.NodeAffinity, node string) *corev1.NodeAffinity {
+	out := ptr.Deref(user, corev1.NodeAffinity{})
+	term := corev1.NodeSelectorTerm{MatchFields: []corev1.NodeSelectorRequirement{matchNodeName(node)}}
+	out.PreferredDuringSchedulingIgnoredDuringExecution = append(out.PreferredDuringSchedulingIgnoredDuringExecution,
+		corev1.PreferredSchedulingTerm{Weight: 100, Preference: term})
+	return &out
+}
+
+func matchNodeName(node string) corev1.NodeSelectorRequirement {
+	return corev1.NodeSelectorRequirement{
+		Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node},
+	}
 }
 
 // spreadConstraints gives a constraint without a selector the cluster's members; Kubernetes would count no Pod at all.
@@ -122,6 +139,29 @@ func pinnedNode(pod *corev1.Pod) string {
 		}
 	}
 	return ""
+}
+
+// preferredNode is the node that preferNode wrote into the affinity; empty if there is none.
+func preferredNode(pod *corev1.Pod) string {
+	terms := preferredTerms(pod.Spec.Affinity)
+	if len(terms) == 0 {
+		return ""
+	}
+	applied, _ := decode(pod.Annotations[metadata.AnnotationApplied]) // one that cannot be read has none
+	users := min(len(terms), len(preferredTerms(applied.podSpec().Affinity)))
+	for _, term := range terms[users:] {
+		if fields := term.Preference.MatchFields; len(fields) == 1 && len(fields[0].Values) == 1 {
+			return fields[0].Values[0]
+		}
+	}
+	return ""
+}
+
+func preferredTerms(a *corev1.Affinity) []corev1.PreferredSchedulingTerm {
+	if a == nil || a.NodeAffinity == nil {
+		return nil
+	}
+	return a.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
 }
 
 // RequiredTerms returns the terms of the required node affinity.

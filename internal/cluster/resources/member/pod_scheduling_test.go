@@ -45,7 +45,7 @@ func TestAffinity_PinningNarrowsEveryTerm(t *testing.T) {
 				}}
 			}
 			before := user.DeepCopy()
-			required := affinity(memberSelector("demo"), user, "n1").NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+			required := affinity(memberSelector("demo"), user, state.Start{Node: "n1"}).NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 			if diff := cmp.Diff(tc.want, required.NodeSelectorTerms); diff != "" {
 				t.Errorf("terms differ (-want +got):\n%s", diff)
 			}
@@ -62,17 +62,17 @@ func TestAffinity_UnpinnedKeepsUsersNodeAffinity(t *testing.T) {
 			{Weight: 1, Preference: onDisk("ssd")},
 		},
 	}}
-	if diff := cmp.Diff(user.NodeAffinity, affinity(memberSelector("demo"), user, "").NodeAffinity); diff != "" {
+	if diff := cmp.Diff(user.NodeAffinity, affinity(memberSelector("demo"), user, state.Start{}).NodeAffinity); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if got := affinity(memberSelector("demo"), nil, "").NodeAffinity; got != nil {
+	if got := affinity(memberSelector("demo"), nil, state.Start{}).NodeAffinity; got != nil {
 		t.Errorf("node affinity out of nothing: %v", got)
 	}
 }
 
 func TestAffinity_DefaultAntiAffinity(t *testing.T) {
 	members := map[string]string{metadata.LabelCluster: "demo", metadata.ComponentLabel: metadata.ComponentMember}
-	terms := affinity(memberSelector("demo"), nil, "").PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution
+	terms := affinity(memberSelector("demo"), nil, state.Start{}).PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution
 	var keys []string
 	for _, term := range terms {
 		keys = append(keys, term.PodAffinityTerm.TopologyKey)
@@ -83,13 +83,13 @@ func TestAffinity_DefaultAntiAffinity(t *testing.T) {
 	if diff := cmp.Diff([]string{"kubernetes.io/hostname", "topology.kubernetes.io/zone"}, keys); diff != "" {
 		t.Errorf("topology keys differ (-want +got):\n%s", diff)
 	}
-	if len(affinity(memberSelector("demo"), nil, "").PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0 {
+	if len(affinity(memberSelector("demo"), nil, state.Start{}).PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0 {
 		t.Error("the anti-affinity is hard: a cluster would not start on fewer nodes than members")
 	}
 	own := &corev1.PodAntiAffinity{
 		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{TopologyKey: "rack"}},
 	}
-	got := affinity(memberSelector("demo"), &corev1.Affinity{PodAntiAffinity: own}, "").PodAntiAffinity
+	got := affinity(memberSelector("demo"), &corev1.Affinity{PodAntiAffinity: own}, state.Start{}).PodAntiAffinity
 	if len(got.PreferredDuringSchedulingIgnoredDuringExecution) > 0 {
 		t.Errorf("the user's own anti-affinity was filled: %v", got)
 	}
@@ -147,6 +147,18 @@ func TestPinnedNode_IgnoresUsersTerms(t *testing.T) {
 		c.Spec.PodTemplate = nil
 		if got := pinnedNode(Pod(c, spectest.Bootstrapped(c, 0, "3.6.16"), state.Start{Node: "n1"})); got != "n1" {
 			t.Errorf("the user requires nothing, and the Pod is said to be pinned to %q", got)
+		}
+	}
+}
+
+func TestPreferredNode_IgnoresUsersTerms(t *testing.T) {
+	users := spectest.PodSpec(v1alpha1.PodSpec{Affinity: &corev1.Affinity{NodeAffinity: preferNode(nil, "n9")}})
+	for _, c := range []*v1alpha1.EtcdCluster{spectest.Cluster(), spectest.Cluster(users)} {
+		for _, node := range []string{"", "n1"} {
+			pod := Pod(c, spectest.Bootstrapped(c, 0, "3.6.16"), state.Start{PreferredNode: node})
+			if got := preferredNode(pod); got != node || len(RequiredTerms(pod.Spec.Affinity)) > 0 {
+				t.Errorf("the Pod prefers %q, want %q and no requirement: %v", got, node, pod.Spec.Affinity.NodeAffinity)
+			}
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 func Separation(c *v1alpha1.EtcdCluster) []corev1.TopologySpreadConstraint {
 	user := PodTemplateSpec(c)
 	return separation(&corev1.Pod{ObjectMeta: PodMetadata(c, state.Incarnation{}), Spec: corev1.PodSpec{
-		Affinity:                  affinity(nil, user.Affinity, ""),
+		Affinity:                  affinity(nil, user.Affinity, state.Start{}),
 		TopologySpreadConstraints: spreadConstraints(c.Name, user.TopologySpreadConstraints),
 	}})
 }

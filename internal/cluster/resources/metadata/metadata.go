@@ -105,6 +105,8 @@ const (
 	AnnotationWithdrawn = "quorate.dev/withdrawn"
 	// AnnotationCountHeld on a Pod means that it has another snapshot-count than the spec asked for.
 	AnnotationCountHeld = "quorate.dev/snapshot-count-held"
+	// AnnotationKeepsNode on an ephemeral member's Pod says whether the operator has set karpenter.sh/do-not-disrupt.
+	AnnotationKeepsNode = "quorate.dev/keeps-node"
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"
 	// AnnotationSurge marks an extra member that was added to stand in for members that are being relocated.

@@ -56,6 +56,9 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 	switch {
 	case p.Node == "" && p.Pinned != nodes.RequiredNode(c, m):
 		return "it must be scheduled on a different node"
+	case p.Node == "" && p.Preferred != "" && nodes.PreferredNode(c, m) == "":
+		// Some releases of Karpenter add no node for a Pod that names one, even as a preference (validateAffinity).
+		return "it no longer prefers node " + p.Preferred
 	case p.Finished && nodes.AdmissionRetryIn(c, *p) == 0:
 		return "its containers have terminated permanently"
 	case stopped && templates.PodOutdated(c, m):

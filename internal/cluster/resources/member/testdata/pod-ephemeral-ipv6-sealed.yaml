@@ -10,6 +10,7 @@ metadata:
     quorate.dev/generation: "1"
     quorate.dev/initial-cluster: demo-2=https://demo-2.demo-peers.shop.svc:2380
     quorate.dev/initial-cluster-state: existing
+    quorate.dev/keeps-node: "false"
     quorate.dev/member-id: 624b570e9205e1d6
     quorate.dev/peer-url: https://demo-2.demo-peers.shop.svc:2380
     quorate.dev/size: "3"

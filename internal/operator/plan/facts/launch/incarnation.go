@@ -91,6 +91,7 @@ func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater b
 func StartOptions(c *state.Cluster, m state.Member) state.Start {
 	s := state.Start{Voter: !m.Learner || (m.Pod != nil && m.Pod.Voter), Node: nodes.RequiredNode(c, m)}
 	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
+	s.PreferredNode = nodes.PreferredNode(c, m)
 	s.ImageRepository = c.ImageRepository
 	s.Uncompared, s.ComparedLater = skipsInitialCheck(c, m)
 	s.AfterCleanStop = m.StoppedForDefragmentation()

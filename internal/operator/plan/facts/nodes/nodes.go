@@ -29,13 +29,26 @@ func IsCordoned(c *state.Cluster, m state.Member) bool {
 }
 
 // RequiredNode names the node that a new Pod must return to. The old Pod may still be running there if the node is not
-// ready and has no out-of-service taint, unless its stop was confirmed before.
+// ready and has no out-of-service taint, unless its stop was confirmed before. A takeover's first member starts while
+// the source still answers, so it must run where it sees the holder's lock.
 func RequiredNode(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil {
 		return ""
 	}
 	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService && !StopConfirmed(m) {
 		return m.Volume.Node
+	}
+	if c.Holder.Holds(m.Volume) && c.Holder.Locks {
+		return firstNode(c, m)
+	}
+	return ""
+}
+
+// PreferredNode names the node on which a new Pod starts soonest. It is no requirement, because a Pod's affinity cannot
+// be changed, and the Cluster Autoscaler never removes a node whose Pod can run nowhere else.
+func PreferredNode(c *state.Cluster, m state.Member) string {
+	if m.Volume == nil || RequiredNode(c, m) != "" {
+		return ""
 	}
 	return firstNode(c, m)
 }
@@ -99,7 +112,7 @@ func TakesPods(c *state.Cluster, node string) bool {
 	return c.Nodes == nil || (n.Ready && !n.Unschedulable)
 }
 
-// FirstNodeTime is how long the first member of a new cluster insists on the node on which its volume was filled.
+// FirstNodeTime is how long the first member of a new cluster waits for the node on which its volume was filled.
 const FirstNodeTime = 10 * time.Second
 
 // firstNode returns that node while the holder keeps the volume attached there. Without a holder, a takeover still
