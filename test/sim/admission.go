@@ -109,7 +109,13 @@ func (w *world) admitChange(obj client.Object) error {
 	}
 	pod, isPod := obj.(*corev1.Pod)
 	live, exists := get[*corev1.Pod](w.store, obj.GetNamespace(), obj.GetName())
-	if !isPod || !exists || live.Spec.Containers[0].Image == pod.Spec.Containers[0].Image {
+	if !isPod || !exists {
+		return nil
+	}
+	if err := meets(w.obstacles.podUpdate, pod); err != nil {
+		return err
+	}
+	if live.Spec.Containers[0].Image == pod.Spec.Containers[0].Image {
 		return nil
 	}
 	if how := w.admission.refuses(pod); how != "" && how != overQuota {

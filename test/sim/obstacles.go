@@ -24,6 +24,10 @@ type obstacles struct {
 	process func(*corev1.Pod) *corev1.ContainerStateTerminated
 	// resizer reports whether the PVC is left as it is instead of being expanded.
 	resizer func(*corev1.PersistentVolumeClaim) bool
+	// kubelet returns the resource that a node lacks for a Pod that is not a member.
+	kubelet func(*corev1.Pod) string
+	// podUpdate rejects a change of a Pod.
+	podUpdate func(*corev1.Pod) error
 }
 
 // meets applies an obstacle, if there is one.
@@ -60,6 +64,16 @@ func (k *kube) cannotCreate(pod *corev1.Pod) bool {
 		k.world.store.put(pod)
 	}
 	return true
+}
+
+// rejects reports whether the kubelet has no room for the Pod, which then fails for good.
+func (k *kube) rejects(pod *corev1.Pod) bool {
+	if lacking := meets(k.world.obstacles.kubelet, pod); lacking != "" && pod.Status.Phase != corev1.PodFailed {
+		pod.Status.Phase, pod.Status.Reason = corev1.PodFailed, "OutOf"+lacking
+		pod.Status.Message = "Pod was rejected: Node didn't have enough resource: " + lacking
+		k.world.store.put(pod)
+	}
+	return strings.HasPrefix(pod.Status.Reason, "OutOf")
 }
 
 // exitsAtOnce reports whether etcd exits right after its start, and records how.

@@ -58,6 +58,8 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 	case pod.DeletionTimestamp != nil:
 		k.world.store.drop(refOf(pod))
 		return
+	case k.rejects(pod):
+		return
 	case k.retriesRestore(pod):
 	case len(pod.Status.ContainerStatuses) > 0, k.world.now.Sub(pod.CreationTimestamp.Time) < helperTime:
 		return

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -92,6 +93,7 @@ func (r Reader) volume(ctx context.Context, pod *corev1.Pod) (*state.Volume, err
 	}
 	v := &state.Volume{
 		Name: pvc.Name, PersistentVolume: pvc.Spec.VolumeName, ActualStorageClass: ptr.Deref(pvc.Spec.StorageClassName, ""),
+		Provisioner: member.Provisioner(pvc),
 	}
 	if v.PersistentVolume == "" && v.ActualStorageClass != "" {
 		err := r.Live.Get(ctx, client.ObjectKey{Name: v.ActualStorageClass}, &storagev1.StorageClass{})

@@ -10,6 +10,10 @@ var (
 		"needs and a node has free")
 	RaiseHelperMemory = action("Set spec.helperPods.resources.limits.memory of EtcdCluster %s to %s or more")
 	FixWhatPodShows   = action("Fix what keeps the Pod from running: kubectl -n %s describe pod %s")
+	RestartForPolicy  = action("Or recreate the Pods with a rolling restart: kubectl quorate restart %s -n %s")
+
+	MakeRoomAtVolume = action("Make room on node %s, because no other can attach the volume, or lower " +
+		"spec.podTemplate.spec.resources.requests")
 
 	CorrectTemplate = action("Correct or revert your last change to spec.version, image, etcd or podTemplate: " +
 		"etcd ran without it")

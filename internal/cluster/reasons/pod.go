@@ -19,6 +19,7 @@ const (
 	// ExitRefused is the exit code of the operator's subcommands for an error that no retry fixes.
 	ExitRefused    = 3
 	noVolumeToBind = "didn't find available persistent volumes to bind"
+	unboundPVC     = "unbound immediate PersistentVolumeClaims"
 	// clusterLabel is metadata.LabelCluster, whose package imports this one.
 	clusterLabel = "quorate.dev/cluster"
 )
@@ -144,7 +145,7 @@ func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 // ofScheduling reads the scheduler's message (kube-scheduler framework/types.go, FitError, and the plugins).
 func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {
 	if cond.Status == corev1.ConditionTrue || strings.Contains(cond.Message, "PersistentVolumeClaim") ||
-		strings.Contains(cond.Message, "persistentvolumeclaim") {
+		strings.Contains(cond.Message, "persistentvolumeclaim") || AwaitsProvisioner(cond.Message) {
 		return nil // the PVC has the more exact cause
 	}
 	about := cond.Message
@@ -172,7 +173,13 @@ func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {
 func LacksVolume(message string) bool {
 	return strings.Contains(message, noVolumeToBind) ||
 		strings.Contains(message, "did not have enough free storage") ||
-		strings.Contains(message, "unbound immediate PersistentVolumeClaims")
+		strings.Contains(message, unboundPVC)
+}
+
+// AwaitsProvisioner reports whether the scheduler's message says only that a volume has not been provisioned. Either
+// the scheduler does not look for a node before that, or it has chosen one and given up waiting, after ten minutes.
+func AwaitsProvisioner(message string) bool {
+	return strings.Contains(message, unboundPVC) || strings.Contains(message, `PreBind plugin "VolumeBinding"`)
 }
 
 func since(began time.Time, p Problem) *Problem {

@@ -29,6 +29,9 @@ var refusals = []refusal{
 	{regexp.MustCompile(`(unable to validate against any security context constraint.*)`), PolicyViolated},
 	{regexp.MustCompile(`(admission webhook "[^"]+" denied the request.*)`), PolicyViolated},
 	{regexp.MustCompile(`(ValidatingAdmissionPolicy '[^']+' with binding '[^']+' denied request.*)`), PolicyViolated},
+	// kubernetes pkg/apis/core/validation/validation.go, ValidatePodUpdate
+	{regexp.MustCompile(`Pod "([^"]+)" is invalid: .*(?:pod updates may not|existing toleration can not be modified)`),
+		PodUpdateInvalid},
 	{regexp.MustCompile(`(?s)(?:User "[^"]+" )(cannot .+)`), PermissionsMissing},
 }
 

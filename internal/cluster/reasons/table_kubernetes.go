@@ -87,8 +87,8 @@ var (
 		action("Set spec.storage.storageClassName"))
 	VolumeNotProvisioned = row(Cause{
 		Reason: "VolumeNotProvisioned", GracePeriod: cloud, Runbook: "pod",
-		Message: "PVC %s is waiting for its volume",
-		Action:  action("Check the events of the PVC with kubectl describe pvc"),
+		Message: "PVC %s",
+		Action:  action("Check that the provisioner runs, and read the events of the PVC with kubectl describe pvc"),
 	})
 	NoFreeVolume = row(Cause{
 		Reason: "NoFreeVolume", GracePeriod: applied, Runbook: "volumes",
@@ -127,6 +127,13 @@ var (
 	NoRoom = Unschedulable.variant(
 		"no node has enough free resources: %s",
 		action("Add a node, or lower spec.podTemplate.spec.resources.requests"))
+	// NodeFull is for an inspection that can run on only one node. It has no grace period, because clients are failing
+	// and no new node could help.
+	NodeFull = row(Cause{
+		Reason: "NodeFull", Runbook: "pod",
+		Action: action("Make room on that node by moving another workload's Pod, and keep the members' Pods and PVCs. " +
+			"The inspection then continues by itself. See what runs there: kubectl describe node %s"),
+	})
 	// NoNodeHasVolume is what the scheduler's message alone shows of NoFreeVolume.
 	NoNodeHasVolume = Unschedulable.variant(
 		"no suitable node has a free PersistentVolume of the PVC's StorageClass: %s",
@@ -158,6 +165,14 @@ var (
 		Action: action("Change the admission policy, or comply with it in spec.podTemplate (securityContext, " +
 			"serviceAccountName) or spec.inheritedMetadata (labels)"),
 	})
+	// PodUpdateInvalid is about a mutating policy or webhook that is newer than the Pod.
+	PodUpdateInvalid = PolicyViolated.variant(
+		"Kubernetes rejects every update of Pod %s, because an admission policy or webhook changes an immutable field",
+		action("Limit that policy or webhook to the creation of Pods"))
+	// NodeNameDenied is PolicyViolated for a Pod that would be accepted without spec.nodeName.
+	NodeNameDenied = PolicyViolated.variant(
+		"a volume must be inspected on its node, but a policy forbids Pods with spec.nodeName: %s",
+		action("Exempt the operator's ServiceAccount from that policy"))
 	PermissionsMissing = row(Cause{
 		Reason: "OperatorForbidden", GracePeriod: applied, Runbook: "pod",
 		Message: "the operator lacks an RBAC permission: %s",

@@ -42,6 +42,11 @@ type Inspection struct {
 	Confirms string
 	// Revisions are those at which it was asked for additional hashes.
 	Revisions []int64
+	// Node is where it was sent, and Admitted reports whether the kubelet there has accepted it.
+	Node     string
+	Admitted bool
+	// Lacks is the resource, such as "cpu" or "pods", for lack of which the kubelet has rejected it; empty otherwise.
+	Lacks string
 	// Report is what it read; nil until it has succeeded.
 	Report *DataReport
 	// Orphaned reports whether no EtcdCluster owns it. It would then outlive the EtcdCluster, and keep its volume from

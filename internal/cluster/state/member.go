@@ -217,6 +217,8 @@ type Volume struct {
 	// ClassMissing reports whether no StorageClass is named ActualStorageClass. It is only checked while the scheduler
 	// waits for the volume, and if the operator has permission to read StorageClasses.
 	ClassMissing bool
+	// Provisioner is the storage driver that Kubernetes has asked for the volume; empty until it has.
+	Provisioner string
 	// Request is the size that the PVC requests, and Capacity the size of its volume, both in bytes. Capacity is 0 until
 	// it is bound.
 	Request  int64

@@ -24,6 +24,8 @@ func (c *Cluster) Problem(m Member) *reasons.Problem {
 	case p == nil, m.Volume == nil:
 	case p.Cause == reasons.NoFreeVolume:
 		p = new(c.adviseFreeing(*p, m.Volume))
+	case p.Cause == reasons.NoRoom && c.OnlyHost(*m.Volume) != "":
+		p = new(p.Do(reasons.MakeRoomAtVolume.With(c.OnlyHost(*m.Volume))))
 	case p.Cause == reasons.VolumeNotEmpty:
 		location := m.Volume.PV.describeLocation(m.Volume.PersistentVolume)
 		p = new(p.Do(reasons.EmptyVolume.With(location, c.Object.Namespace, m.Name)))
@@ -32,6 +34,18 @@ func (c *Cluster) Problem(m Member) *reasons.Problem {
 		return nil
 	}
 	return new(p.Of(m.Name))
+}
+
+// OnlyHost returns the node of a local volume, where no new node helps a Pod that lacks room. It is empty if other
+// nodes may attach the volume, and if that node takes no Pods anyway: a lack of room is then about other nodes.
+func (c *Cluster) OnlyHost(v Volume) string {
+	if v.PV == nil || v.PV.Zonal || v.PV.Excluded || len(v.PV.Hosts) != 1 {
+		return ""
+	}
+	if n := c.Nodes[v.PV.Hosts[0]]; !n.Ready || n.Unschedulable {
+		return ""
+	}
+	return v.PV.Hosts[0]
 }
 
 // steadyRunTime is how long a container must run after a crash before the cause of the crash counts as gone.
@@ -95,8 +109,11 @@ func (v *Volume) Problem() *reasons.Problem {
 			"node that can run the Pod", v.ActualStorageClass, v.Name)).About(v.Name))
 	case v.ClassMissing:
 		return new(reasons.StorageClassNotFound.About(v.ActualStorageClass))
+	case v.Provisioner != "":
+		return new(reasons.VolumeNotProvisioned.With(fmt.Sprintf("%s is waiting for its volume from %s, the provisioner "+
+			"of StorageClass %s", v.Name, v.Provisioner, v.ActualStorageClass)).About(v.Name))
 	default:
-		return new(reasons.VolumeNotProvisioned.About(v.Name))
+		return new(reasons.VolumeNotProvisioned.With(v.Name + " is waiting for its volume").About(v.Name))
 	}
 }
 

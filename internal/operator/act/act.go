@@ -51,6 +51,10 @@ type Executor struct {
 
 // Do executes one step on the cluster as it was observed. Some errors only mean "not yet"; see Later.
 func (e *Executor) Do(ctx context.Context, c *state.Cluster, step steps.Step) error {
+	return adviseRestart(c, e.confirmAndExecute(ctx, c, step))
+}
+
+func (e *Executor) confirmAndExecute(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	step, err := e.recordRemoval(ctx, c, step)
 	if err != nil {
 		return err

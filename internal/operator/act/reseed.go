@@ -131,7 +131,7 @@ func recordSalvaged(ctx context.Context, w *writer, c *state.Cluster, s steps.Re
 func createHelper(ctx context.Context, w *writer, pod *corev1.Pod) error {
 	diagnosis.New(w.live).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	if err := w.create(ctx, pod); err != nil {
-		return &reasons.HelperError{Cluster: w.cluster.Name, Err: err}
+		return explainDeniedHelper(ctx, w, pod, err)
 	}
 	return nil
 }

@@ -87,7 +87,7 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 	for _, p := range memberProblems(c, all) {
 		all = append(all, inTime(p))
 	}
-	for _, p := range append(helperProblems(c), outage, reloadProblem(c, d)) {
+	for _, p := range append(helperProblems(c, all), outage, reloadProblem(c, d)) {
 		if p != nil {
 			all = append(all, *p)
 		}
@@ -154,10 +154,15 @@ func reloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
 }
 
 // helperProblems lists the problems of the Pods that inspect volumes after a quorum loss, and that restore data.
-func helperProblems(c *state.Cluster) []*reasons.Problem {
+func helperProblems(c *state.Cluster, known reasons.Problems) []*reasons.Problem {
 	var all []*reasons.Problem
 	for _, i := range c.Inspections {
-		all = append(all, i.Problem)
+		named := func(p reasons.Problem) bool {
+			return p.Cause != nil && p.Cause.Reason == reasons.NodeFull.Reason && p.Subject == i.Volume
+		}
+		if !slices.ContainsFunc(known, named) { // a new node would not help
+			all = append(all, i.Problem)
+		}
 	}
 	if r := c.ActiveReseed(); r != nil && r.SeedPod != nil && (r.Volume == nil || !r.Volume.NoneFree) {
 		all = append(all, r.SeedPod.Problem)

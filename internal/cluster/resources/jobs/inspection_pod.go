@@ -118,8 +118,13 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 	helper, succeeded, _ := parseHelper(pod, &report)
 	i := state.Inspection{
 		HelperPod: helper, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),
-		Confirms: pod.Annotations[annotationConfirms], Revisions: hashedRevisions(pod),
+		Confirms: pod.Annotations[annotationConfirms], Revisions: hashedRevisions(pod), Node: pod.Spec.NodeName,
 	}
+	// kubelet pkg/kubelet/lifecycle/predicate.go, Admit
+	if resource, rejected := strings.CutPrefix(pod.Status.Reason, "OutOf"); rejected {
+		i.Lacks = resource
+	}
+	i.Admitted = i.Lacks == "" && pod.Status.StartTime != nil
 	if succeeded {
 		i.Report = &report
 	}

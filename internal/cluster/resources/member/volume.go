@@ -103,6 +103,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		Diverged:                 r.Flag(metadata.AnnotationDiverged),
 		StorageClass:             r.Values[metadata.AnnotationStorageClass],
 		ActualStorageClass:       ptr.Deref(pvc.Spec.StorageClassName, ""),
+		Provisioner:              Provisioner(pvc),
 	}
 	if r.Values[metadata.AnnotationStorageSize] != "" {
 		v.SizeInSpec = r.Positive(metadata.AnnotationStorageSize)
@@ -197,4 +198,10 @@ func RecordEvidence(pvc *corev1.PersistentVolumeClaim, evidence bool) {
 func RecordRetired(pvc *corev1.PersistentVolumeClaim) {
 	metadata.SetFlag(pvc, metadata.AnnotationRetired, true)
 	metadata.SetFlag(pvc, metadata.AnnotationRetiring, false)
+}
+
+// Provisioner returns the storage driver that Kubernetes has asked for the PVC's volume; empty until it has, which for
+// most StorageClasses is after a node was chosen (kube-controller-manager, setClaimProvisioner).
+func Provisioner(pvc *corev1.PersistentVolumeClaim) string {
+	return pvc.Annotations["volume.kubernetes.io/storage-provisioner"]
 }

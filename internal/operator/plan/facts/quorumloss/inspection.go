@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -54,6 +55,8 @@ type InspectionTarget struct {
 	outdated bool
 	// patient means that no plan is made while the Pod cannot run, because the quorum may depend on this volume.
 	patient bool
+	// fullNode is the result of FullNode for a volume.
+	fullNode *reasons.Problem
 }
 
 // VolumeTarget returns the inspection of a PVC, on the node if one is given.
@@ -65,6 +68,7 @@ func VolumeTarget(c *state.Cluster, source string, v state.Volume, node string) 
 		source: source, what: "PVC " + v.Name, pod: pod.Name, Spec: jobs.HelperSpec(pod),
 		step:     steps.InspectVolume{Volume: v.Name, VolumeUID: v.UID, Node: node, Revisions: archived},
 		outdated: i != nil && (i.VolumeUID != v.UID || lacksHash(*i, archived)),
+		fullNode: FullNode(c, v),
 	}
 }
 
@@ -134,7 +138,11 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (state.Da
 	if why := shownUnknown(c, t.source); why != "" { // a retry does not take the plan away from the user
 		return state.DataReport{Unknown: why}, true
 	}
-	e.addDoubt("%s %s", t.what, progress)
+	if p := t.fullNode; p != nil {
+		e.Doubts = append(e.Doubts, p.ShownAs(v1alpha1.ReasonQuorumLost, p.Sentences()...))
+	} else {
+		e.addDoubt("%s %s", t.what, progress)
+	}
 	return state.DataReport{}, false
 }
 
@@ -146,6 +154,8 @@ func (e *Examination) MustRepeat(c *state.Cluster, i state.Inspection, spec stri
 		return r.Revision == 0
 	case i.Spec != spec, i.Problem != nil && i.Problem.Cause == reasons.SecretCreated:
 		return true
+	case i.Lacks != "":
+		return e.timeHasCome(c, i.Created.Add(nodes.AdmissionPause))
 	case r == nil:
 		return i.Finished && e.timeHasCome(c, i.Created.Add(HelperRetry))
 	default:

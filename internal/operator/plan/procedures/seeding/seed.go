@@ -214,11 +214,12 @@ func awaitSeedPod(w *planner.Planner, r *state.Reseed) {
 	if s.Problem != nil {
 		why = cannot + s.Problem.Message
 	}
+	nothingElse := s.Waiting == "" || reasons.AwaitsProvisioner(s.Waiting)
 	switch v := r.Volume; {
 	case v != nil && v.NoneFree && v.Problem() != nil:
 		w.Report(v.Problem().Within(0).ShownAs(words.Activity, cannot+v.Problem().Message).Blocking(planner.Everything))
 		return
-	case v != nil && v.Problem() != nil && (s.Waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
+	case v != nil && v.Problem() != nil && (nothingElse || v.ClassMissing || v.ActualStorageClass == ""):
 		why, do = cannot+v.Problem().Message, v.Problem().Advice()
 	case s.Waiting == "":
 		w.Report(about)

@@ -41,6 +41,9 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 		case e.Wake > 0:
 			w.WakeAfter(e.Wake)
 		}
+		if p := quorumloss.FullNode(c, *m.Volume); p != nil {
+			w.Report(*p)
+		}
 		waiting = append(waiting, s.Volume+waitingOf(i))
 		stuck = stuck || waitingOf(i) != ""
 	}

@@ -1,0 +1,39 @@
+package quorumloss
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// FullNode returns the problem of a volume whose inspection does not fit on the only node where it can run; nil if it
+// does, or may. An inspection that bypasses the scheduler preempts nothing, and no autoscaler sees it.
+func FullNode(c *state.Cluster, v state.Volume) *reasons.Problem {
+	pod := jobs.InspectionName(v.Name)
+	full := func(node, detail string) *reasons.Problem {
+		message := fmt.Sprintf("node %s has no room for the Pod that must inspect PVC %s there%s", node, v.Name, detail)
+		return new(reasons.NodeFull.With(message).About(v.Name).Do(reasons.NodeFull.Action.With(node)))
+	}
+	switch i := inspectionOf(c, pod); {
+	case i == nil:
+	case i.Lacks != "":
+		return full(i.Node, " (out of "+i.Lacks+")")
+	case i.Problem != nil && i.Problem.Cause == reasons.NoRoom && c.OnlyHost(v) != "":
+		return full(c.OnlyHost(v), "")
+	case i.Admitted || i.Report != nil || i.Waiting != "":
+		return nil
+	}
+	return reportedFullNode(c, v)
+}
+
+// reportedFullNode keeps the problem in the status between two attempts, so that ActionRequired does not flap.
+func reportedFullNode(c *state.Cluster, v state.Volume) *reasons.Problem {
+	for _, w := range c.LastReport().Waits {
+		if w.Reason == reasons.NodeFull.Reason && reasons.MayBeAbout(w, v.Name) {
+			return new(reasons.OfWait(w))
+		}
+	}
+	return nil
+}
