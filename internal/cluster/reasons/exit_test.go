@@ -70,3 +70,20 @@ func TestOfPod_FatalErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedByReboot(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		exit *corev1.ContainerStateTerminated
+		want bool
+	}{
+		"the exit that containerd makes up": {&corev1.ContainerStateTerminated{ExitCode: 255, Reason: "Unknown"}, true},
+		"a program that exits with 255":     {&corev1.ContainerStateTerminated{ExitCode: 255, Reason: "Error"}, false},
+		"another code":                      {&corev1.ContainerStateTerminated{ExitCode: 137, Reason: "Unknown"}, false},
+		"no exit":                           {},
+	} {
+		if got := StoppedByReboot(test.exit); got != test.want {
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
+		}
+	}
+}

@@ -69,6 +69,28 @@ func TestRecovery_Proposal(t *testing.T) {
 	}
 }
 
+func TestRecovery_Obstacle_ArchiveOfKnownSize(t *testing.T) {
+	for name, test := range map[string]struct {
+		minor  string
+		size   int64
+		begins bool
+	}{
+		"it fits":               {state.Minor(statetest.Version), 1 << 20, true},
+		"it exceeds the quota":  {state.Minor(statetest.Version), 1 << 40, false},
+		"it needs a newer etcd": {"3.9", 1 << 20, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			report := archivedAt(survivorRevision + 1)
+			report.Minor, report.Size = test.minor, test.size
+			b := lostQuorum().Archive("vault", report)
+			d := plan.Next(b.Consent(lossOf(t, b).ID, "demo-1", "demo-2").Build())
+			if _, begins := d.Step.(steps.BeginRecovery); begins != test.begins {
+				t.Errorf("the consent leads to the step %v, and the problems %v", d.Step, d.Problems)
+			}
+		})
+	}
+}
+
 func TestRecovery_ConsentCoversWhatIsLost(t *testing.T) {
 	id := lossOf(t, lostQuorum().Archive("vault", state.DataReport{Unknown: "timeout"})).ID
 	for revision, valid := range map[int64]bool{survivorRevision: true, survivorRevision + 1: false} {
