@@ -53,12 +53,9 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 	p := m.Pod
 	stopped := !p.Running && !m.Probe.Answered
 	renewable := stopped && launch.WhyCannotStart(c, m) == ""
-	switch {
-	case p.Node == "" && p.Pinned != nodes.RequiredNode(c, m):
-		return "it must be scheduled on a different node"
-	case p.Node == "" && p.Preferred != "" && nodes.PreferredNode(c, m) == "":
-		// Some releases of Karpenter add no node for a Pod that names one, even as a preference (validateAffinity).
-		return "it no longer prefers node " + p.Preferred
+	switch misplaced := whyAffinityIsOutdated(c, m); {
+	case misplaced != "":
+		return misplaced
 	case p.Finished && nodes.AdmissionRetryIn(c, *p) == 0:
 		return "its containers have terminated permanently"
 	case stopped && templates.PodOutdated(c, m):
@@ -71,6 +68,21 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 		return "it is not running, and its peer URL was changed to https"
 	case renewable && c.TLS.TrustWasRecreated(*p) && p.LastExit != nil:
 		return "it is not running, and its CA bundle was recreated"
+	default:
+		return ""
+	}
+}
+
+// whyAffinityIsOutdated says why a Pod without a node must be recreated with another affinity; empty if it need not.
+func whyAffinityIsOutdated(c *state.Cluster, m state.Member) string {
+	switch p := m.Pod; {
+	case p.Node != "":
+		return ""
+	case p.Pinned != nodes.RequiredNode(c, m):
+		return "it must be scheduled on a different node"
+	case p.Preferred != "" && nodes.PreferredNode(c, m) == "":
+		// Some releases of Karpenter add no node for a Pod that names one, even as a preference (validateAffinity).
+		return "it no longer prefers node " + p.Preferred
 	default:
 		return ""
 	}
