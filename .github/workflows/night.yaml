@@ -70,7 +70,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - run: docker build --tag quorate:night .
       - run: docker run --rm quorate:night --help 2>&1 | grep -e -leader-elect
-      - run: docker run --rm --entrypoint /quorate-archive quorate:night 2>&1 | grep 'usage. quorate-archive'
+      - run: docker run --rm --entrypoint /quorate-archive quorate:night 2>&1 | grep -i 'usage. quorate-archive'
   e2e:
     runs-on: ubuntu-24.04
     timeout-minutes: 240 # the builds, go test's own timeout of 150 minutes, and then retries and the quiet tests
