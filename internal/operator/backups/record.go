@@ -40,7 +40,7 @@ func (a *Archive) runType() v1alpha1.ArchiveRunType {
 func (f *Failure) record(run v1alpha1.ArchiveRunType) v1alpha1.ArchiveFailure {
 	r := v1alpha1.ArchiveFailure{
 		Type: run, Time: new(metav1.NewTime(f.At.Truncate(time.Second))),
-		Message: strings.ToValidUTF8(f.Message, ""),
+		Message: strings.ToValidUTF8(f.Message, "?"),
 	}
 	if len(r.Message) > maxRecordedMessage { // leave room for the dots, so that it is not shortened again
 		r.Message = state.Truncate(r.Message, maxRecordedMessage-len("..."))

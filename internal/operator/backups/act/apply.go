@@ -86,19 +86,22 @@ func (e Executor) findExisting(ctx context.Context, desired client.Object) (clie
 		cached, list = &appsv1.Deployment{}, &appsv1.DeploymentList{}
 	}
 	err := e.Client.Get(ctx, client.ObjectKeyFromObject(desired), cached)
-	if apierrors.IsNotFound(err) {
-		cached = nil
-		err = errors.Join(e.Live.List(ctx, list, client.InNamespace(desired.GetNamespace()),
-			client.MatchingFields{metav1.ObjectNameField: desired.GetName()}),
-			meta.EachListItem(list, func(item runtime.Object) error {
-				cached, _ = item.(client.Object)
-				return nil
-			}))
+	if err == nil {
+		return cached, nil
+	}
+	if apierrors.IsNotFound(err) { // the operator may list these kinds, but not get them
+		err = e.Live.List(ctx, list, client.InNamespace(desired.GetNamespace()),
+			client.MatchingFields{metav1.ObjectNameField: desired.GetName()})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", desired.GetName(), err)
 	}
-	return cached, nil
+	var live client.Object
+	err = meta.EachListItem(list, func(item runtime.Object) error {
+		live, _ = item.(client.Object)
+		return nil
+	})
+	return live, err
 }
 
 // mayTakeOwnership returns an error unless the EtcdArchive still exists. Kubernetes deletes an object whose owner is
