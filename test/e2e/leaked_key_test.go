@@ -45,7 +45,10 @@ func TestLeakedKey_RunbookReplacesEveryKeyAndPassword(t *testing.T) {
 	c.ready()
 	w.userIs("app", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	c.hasRowForEachSecret()
-	old, leaked, kept := c.credentials(), w.generatedCredentials(), c.fill()
+	old, leaked, kept := c.credentials(), w.readCredentials(), c.fill()
+	if len(leaked) < 10 {
+		t.Fatalf("the Secrets have only %d keys and passwords", len(leaked))
+	}
 	user, err := w.IdentityIn(w.ctx, c.secretKey("app-etcd"))
 	w.must(err)
 	c.getsIn(old.client)
@@ -60,7 +63,7 @@ func TestLeakedKey_RunbookReplacesEveryKeyAndPassword(t *testing.T) {
 
 	w.followSection(leakRunbook, "Replace the passwords")
 	w.eventually("waiting until all keys and passwords are new", settle, func(context.Context) string {
-		now := w.generatedCredentials()
+		now := w.readCredentials()
 		for name, value := range leaked {
 			if len(now[name]) == 0 || bytes.Equal(now[name], value) {
 				return name + " is missing, or as before"
@@ -70,7 +73,7 @@ func TestLeakedKey_RunbookReplacesEveryKeyAndPassword(t *testing.T) {
 	})
 	w.userIs("app", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	for _, login := range []string{"root:" + string(leaked["demo-root-user/password"]), w.namespace + ".app:" + string(leaked["app-etcd/password"])} {
-		w.pluginPrints([]string{w.plugin(), "-n", w.namespace, "ctl", "demo", "--", "--user=" + login, "get", "a"}, "authentication failed")
+		w.pluginPrints([]string{w.plugin(), "--kubeconfig", w.Kubeconfig(), "-n", w.namespace, "ctl", "demo", "--", "--user=" + login, "get", "a"}, "authentication failed")
 	}
 	w.followSection(leakRunbook, "Look for added users and members")
 	c.holds(kept)
@@ -92,7 +95,7 @@ func (c *cluster) hasRowForEachSecret() {
 	c.t.Helper()
 	table, err := manual.Section(leakRunbook, "What to do")
 	c.must(err)
-	for name := range c.generatedCredentials() {
+	for name := range c.readCredentials() {
 		secret, _, _ := strings.Cut(name, "/")
 		if strings.HasPrefix(secret, "demo-") && !strings.Contains(table, "`"+secret+"`") {
 			c.t.Errorf("%s has no row for the Secret %s", leakRunbook, secret)
@@ -100,11 +103,11 @@ func (c *cluster) hasRowForEachSecret() {
 	}
 }
 
-// generatedCredentials returns the private keys and passwords that the operator has created, by SECRET/KEY.
-func (w *world) generatedCredentials() map[string][]byte {
+// readCredentials returns the namespace's private keys and passwords, by SECRET/KEY.
+func (w *world) readCredentials() map[string][]byte {
 	w.t.Helper()
 	var list corev1.SecretList
-	w.must(w.Client.List(w.ctx, &list, client.InNamespace(w.namespace), client.MatchingLabels{metadata.ManagedByLabel: metadata.ManagedBy}))
+	w.must(w.Client.List(w.ctx, &list, client.InNamespace(w.namespace)))
 	found := map[string][]byte{}
 	for _, secret := range list.Items {
 		for key, value := range secret.Data {
@@ -112,9 +115,6 @@ func (w *world) generatedCredentials() map[string][]byte {
 				found[secret.Name+"/"+key] = value
 			}
 		}
-	}
-	if len(found) < 10 {
-		w.t.Fatalf("the operator's Secrets have only %d credentials", len(found))
 	}
 	return found
 }

@@ -61,7 +61,7 @@ func TestSecrecy_NoCredentialInDiagnostics(t *testing.T) {
 	w.plugin()
 	c.ready()
 	w.userIs("app", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
-	for name, value := range w.generatedCredentials() {
+	for name, value := range w.readCredentials() {
 		m[name] = string(value)
 		if strings.Contains(m[name], "PRIVATE KEY") {
 			m.addKey(name, m[name])
