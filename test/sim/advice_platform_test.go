@@ -75,6 +75,15 @@ func TestAdvice_SurvivorsNodeIsFull(t *testing.T) {
 	}
 }
 
+func TestAdvice_NodeIsFullAfterApproval(t *testing.T) {
+	w := atRestWith(t, 5)
+	w.loseQuorum(2)
+	w.awaitPlan()
+	w.cannotSchedule("1 Insufficient cpu, 4 node(s) had volume node affinity conflict", isInspection)
+	w.approve("")
+	w.follow(advice.Follows(t, reasons.NodeFull.Action), w.clearObstacles)
+}
+
 func TestAdvice_NodeOfLocalVolumeIsFull(t *testing.T) {
 	w := atRestWith(t, 3)
 	node := w.pod("demo-1").Spec.NodeName
