@@ -87,6 +87,7 @@ func TestExamples_CloneMoveAndDelete(t *testing.T) {
 	r.follow("operate/clone.md", "Finish in the new namespace")
 
 	r.required = nil
+	r.edits = append(r.edits, "before-upgrade", "before-upgrade leaving-shop")
 	r.shell(`aws s3 cp cluster.yaml s3://backups/etcd/` + r.namespace + `/demo2/neighbor`)
 	r.follow("operate/delete-and-resume.md", "Delete everything")
 	left := r.kubectl("get", "all,pvc,secrets,cronjobs,networkpolicies,poddisruptionbudgets", "-o", "name")
@@ -94,6 +95,9 @@ func TestExamples_CloneMoveAndDelete(t *testing.T) {
 		t.Errorf("the old namespace has %v, want only the user's two Secrets", got)
 	}
 	stored := r.shell(`aws s3 ls --recursive s3://backups/etcd/`)
+	if strings.Contains(stored, r.namespace+"/demo/") {
+		t.Errorf("the cluster's backups are still there:\n%s", stored)
+	}
 	if !strings.Contains(stored, "/demo2/neighbor") || !strings.Contains(stored, target.namespace+"/demo/") {
 		t.Errorf("the backups of other clusters were deleted:\n%s", stored)
 	}

@@ -216,13 +216,8 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 			return cond
 		}
 	}
-	if d.Hibernated != "" && hasLostVolumes(c) {
-		cond.Reason, cond.Message = v1alpha1.ReasonMemberLost, d.Hibernated
-		return cond
-	}
 	if Hibernates(c) || waking(c) {
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message
-		return cond
+		return degradedWhileStopped(c, d)
 	}
 	failed := func(m state.Member) bool { return m.Health == state.Unhealthy }
 	if quorumUnknown(c) && !slices.ContainsFunc(c.Voters(), failed) {
@@ -253,6 +248,17 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 	case !c.AllVotersHealthy():
 		cond.Message = "within the time allowed for a restart: " + unhealthy(c)
 	}
+	return cond
+}
+
+// degradedWhileStopped is True only for a lost volume, because the members are not expected to run.
+func degradedWhileStopped(c *state.Cluster, d plan.Decision) metav1.Condition {
+	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded}
+	if d.Hibernated != "" && hasLostVolumes(c) {
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionTrue, v1alpha1.ReasonMemberLost, d.Hibernated
+		return cond
+	}
+	cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message
 	return cond
 }
 
