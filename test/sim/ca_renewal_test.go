@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"crypto/x509"
+	"math/big"
 	"testing"
 	"time"
 
@@ -61,6 +62,41 @@ func TestCARenewal_SameKeyNeedsNoRotation(t *testing.T) {
 	i.issue(state.ClientCertificate)
 	if rotated := i.awaitCA(); rotated || len(pods) != 2*members {
 		t.Errorf("rotated: %t, and %d members had %d Pods; want no rotation and one restart each", rotated, members, len(pods))
+	}
+}
+
+func TestCARenewal_NamedSerialIsRotated(t *testing.T) {
+	for name, tt := range map[string]struct{ namedBefore, namedAfter, newSerial, rotated bool }{
+		"both certificates name it":      {true, true, true, true},
+		"only the old one does":          {true, false, true, true},
+		"only the new one does":          {false, true, true, true},
+		"none does":                      {false, false, true, false},
+		"the CA keeps its serial number": {true, true, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, i := issuedBy(t, v1alpha1.TLSSecrets)
+			issue := func(named bool) {
+				server := i.Issue(state.ServerCertificate, w.now)
+				if named {
+					server = pkitest.NamingSerial(t, i.CAs[state.ClientSide], server)
+				}
+				i.put(state.ServerCertificate, server)
+				i.issue(state.ClientCertificate)
+			}
+			i.issue()
+			issue(tt.namedBefore)
+			w.rest()
+			i.CAs[state.ClientSide] = pkitest.Renewed(t, i.CAs[state.ClientSide], func(ca *x509.Certificate) {
+				extendByAYear(ca)
+				if tt.newSerial {
+					ca.SerialNumber = big.NewInt(4711)
+				}
+			})
+			issue(tt.namedAfter)
+			if rotated := i.awaitCA(); rotated != tt.rotated {
+				t.Errorf("rotated: %t, want %t", rotated, tt.rotated)
+			}
+		})
 	}
 }
 

@@ -158,7 +158,7 @@ func (r refusal) Error() string {
 func (r refusal) Unwrap() error { return r.err }
 
 // Identities returns a hash of each CA's subject, key and extensions, which a renewal does not change. Until they
-// expire, CA certificates with the same identity verify the same certificates.
+// expire, CA certificates with the same identity verify the same certificates, except for NamedSerials.
 func (b Bundle) Identities() []string {
 	var list []string
 	for _, c := range b.certs {

@@ -110,6 +110,8 @@ type CA struct {
 	Certificates []string
 	// Identities stay the same when its certificates are renewed with their keys; see pki.Bundle.Identities.
 	Identities []string
+	// Serials are the serial numbers of its certificates.
+	Serials []string
 	// NotBefore and NotAfter are those of the certificate that expires last. RenewAt is two thirds into that period.
 	NotBefore, RenewAt, NotAfter time.Time
 	// Key reports whether the operator holds its private key.
@@ -134,6 +136,8 @@ type Certificate struct {
 	Fingerprint, CommonName string
 	// Hosts are its DNS names and IP addresses.
 	Hosts []string
+	// NamedSerials are the serial numbers by which its chain names issuers; see pki.NamedSerials.
+	NamedSerials []string
 	// Issuer is the ID of the side's CA that it chains to; empty if it chains to none of them.
 	Issuer string
 	// NotBefore is when it becomes valid. NotAfter is the earliest expiry in its chain, including the intermediates and
@@ -170,6 +174,8 @@ type ExternalCertificate struct {
 	// Fingerprint and common name of its certificate, and the CA that comes with it.
 	Fingerprint, CommonName string
 	CA                      CA
+	// NamedSerials are the serial numbers by which its chain names issuers.
+	NamedSerials []string
 	// NotBefore is when its certificate becomes valid. IssuersEnd is when the first CA in its chain expires, or zero if
 	// there is none. The certificate is rejected after that, however long its own lifetime is.
 	NotBefore, IssuersEnd time.Time
@@ -249,8 +255,30 @@ func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
 // IsSigner reports whether the CA is the side's signer, or a renewal of it that all members and clients accept already.
 func (c *Cluster) IsSigner(side Side, ca CA) bool {
 	signer := c.TLS.CA(side).Signer
-	return ca.ID == signer.ID || (ca.SameAs(signer) && c.Now.Before(signer.NotAfter) &&
-		!slices.ContainsFunc(c.Pods(), func(p Pod) bool { return !c.TLS.PodTrusts(p, side, ca) }))
+	if ca.ID == signer.ID {
+		return true
+	}
+	distrusts := func(p Pod) bool { return !c.TLS.PodTrusts(p, side, ca) }
+	return ca.SameAs(signer) && c.Now.Before(signer.NotAfter) && !slices.ContainsFunc(c.Pods(), distrusts) &&
+		!c.TLS.namesChangedSerial(side, signer, ca)
+}
+
+// namesChangedSerial reports whether a certificate of the side, published or about to be, names a serial number that
+// only one of the CAs has. OpenSSL clients that have the other CA would reject it.
+func (t *TLS) namesChangedSerial(side Side, one, other CA) bool {
+	changed := func(serial string) bool {
+		return slices.Contains(one.Serials, serial) != slices.Contains(other.Serials, serial)
+	}
+	for name, cert := range t.Certificates {
+		named := cert.NamedSerials
+		if cert.External != nil {
+			named = slices.Concat(named, cert.External.NamedSerials)
+		}
+		if name.Side() == side && slices.ContainsFunc(named, changed) {
+			return true
+		}
+	}
+	return false
 }
 
 // KnowsTrust reports whether the operator knows what the process of a Pod trusts.

@@ -101,7 +101,8 @@ func renewed(
 	if err != nil {
 		return pair, err
 	}
-	if !c.IsSigner(name.Side(), certs.CAOf(bundle)) {
+	asObserved := slices.Equal(pki.NamedSerials(pair.Cert), c.TLS.Certificates[name].External.NamedSerials)
+	if !asObserved || !c.IsSigner(name.Side(), certs.CAOf(bundle)) {
 		return pair, fmt.Errorf("the source of the %s certificate: %w", name, errChanged)
 	}
 	return pair, nil

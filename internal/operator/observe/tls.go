@@ -200,6 +200,7 @@ func describeCertificate(
 	}
 	out.Exists, out.Fingerprint, out.Bundle = true, pki.Fingerprint(cert), bundle.Hash()
 	out.CommonName, out.Hosts = cert.Subject.CommonName, pki.Hosts(cert)
+	out.NamedSerials = pki.NamedSerials(pair.Cert)
 	first := cert
 	if verified := bundle.Chain(pair.Cert); len(verified) > 0 {
 		first = pki.FirstToEnd(verified)

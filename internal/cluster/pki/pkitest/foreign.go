@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/asn1"
 	"encoding/pem"
 	"math/big"
 	"testing"
@@ -61,6 +62,29 @@ func Sign(t testing.TB, ca pki.Pair, template *x509.Certificate) pki.Pair {
 		Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}),
 	}
+}
+
+// NamingSerial signs the certificate again, with an authority key identifier that names the CA's serial number.
+func NamingSerial(t testing.TB, ca, issued pki.Pair) pki.Pair {
+	t.Helper()
+	by, err := tls.X509KeyPair(ca.Cert, ca.Key)
+	if err != nil {
+		t.Fatalf("read the CA: %v", err)
+	}
+	id, err := asn1.Marshal(struct {
+		Key    []byte   `asn1:"tag:0"`
+		Serial *big.Int `asn1:"tag:2"`
+	}{by.Leaf.SubjectKeyId, by.Leaf.SerialNumber})
+	if err != nil {
+		t.Fatalf("encode the key identifier: %v", err)
+	}
+	template := *Certificate(t, issued)
+	template.ExtraExtensions = []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 35}, Value: id}}
+	der, err := x509.CreateCertificate(rand.Reader, &template, by.Leaf, template.PublicKey, by.PrivateKey)
+	if err != nil {
+		t.Fatalf("sign %s: %v", template.Subject, err)
+	}
+	return pki.Pair{Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), Key: issued.Key}
 }
 
 // Renewed returns a self-signed CA with the same key and an edited certificate.

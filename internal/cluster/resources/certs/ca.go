@@ -210,7 +210,7 @@ func caState(p pki.Pair) (state.CA, error) {
 // CAOf describes CA certificates that are provided together. Users leave expired ones in ca.crt, so the latest expiry
 // counts. The expiry of the CA that signed a given certificate is in its state.Certificate.
 func CAOf(b pki.Bundle) state.CA {
-	ca := state.CA{ID: b.Hash(), Certificates: fingerprints(b), Identities: b.Identities()}
+	ca := state.CA{ID: b.Hash(), Certificates: fingerprints(b), Identities: b.Identities(), Serials: b.Serials()}
 	for _, cert := range b.Certificates() {
 		if cert.NotAfter.After(ca.NotAfter) {
 			ca.NotBefore, ca.NotAfter, ca.RenewAt = cert.NotBefore, cert.NotAfter, pki.RenewAt(cert)

@@ -95,7 +95,7 @@ func TestParseAuthority_OmitsKeys(t *testing.T) {
 		return state.CA{
 			ID: pkitest.Bundle(t, ca).Hash(), Certificates: []string{pki.Fingerprint(cert)}, Key: true,
 			NotBefore: cert.NotBefore, RenewAt: pki.RenewAt(cert), NotAfter: cert.NotAfter,
-			Identities: pkitest.Bundle(t, ca).Identities(),
+			Identities: pkitest.Bundle(t, ca).Identities(), Serials: []string{cert.SerialNumber.String()},
 		}
 	}
 	got, err := ParseCA(authoritySecret(t, StoredCA{

@@ -45,7 +45,7 @@ func ParseSource(
 		return out
 	}
 	out.Fingerprint, out.CommonName, out.CA = pki.Fingerprint(cert), cert.Subject.CommonName, CAOf(bundle)
-	out.NotBefore = cert.NotBefore
+	out.NotBefore, out.NamedSerials = cert.NotBefore, pki.NamedSerials(pair.Cert)
 	if verified := bundle.Chain(pair.Cert); len(verified) > 1 {
 		out.IssuersEnd = pki.FirstToEnd(verified[1:]).NotAfter
 	}
