@@ -143,6 +143,8 @@ func TestCanary_Chosen(t *testing.T) {
 		"even if one member was down before":   {editedInOutage(0, 0, time.Second, time.Hour), "demo-2"},
 		"until a majority has had its time":    {editedInOutage(0, 0, 2*time.Minute, time.Hour), everyone},
 		"or has failed":                        {all(editedInOutage(0), reasons.NoRoom, time.Second), everyone},
+		"or has lost its volumes":              {editedInOutage(0, 0, 0, time.Second).NoVolume(0, 1).Unlisted(), "demo-2 " + state.NewCluster},
+		"one lost volume is no majority":       {editedInOutage(0, 0, time.Second, time.Second).NoVolume(0).Unlisted(), ""},
 		"or the edit has waited for that long": {editedInOutage(2*time.Minute, 0, time.Second, time.Second), everyone},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -60,7 +60,9 @@ func mayBeRestarting(c *state.Cluster) bool {
 	recovering := slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
 		return r == c.ActiveReseed() || (r.Switched(c.Latch) && !r.Finished)
 	})
-	return !recovering && recent(c.Latch.Canaries.Since) && len(starting) >= quorum.Majority(c.VoterCount())
+	// Without a quorum, a member whose Pod and PVC are gone is only in the latch. One of those may have been a learner.
+	voters := max(c.VoterCount(), len(c.Latch.Launched)-1)
+	return !recovering && recent(c.Latch.Canaries.Since) && len(starting) >= quorum.Majority(voters)
 }
 
 // endOutage leaves the members that did not get the edit to a normal rollout.
