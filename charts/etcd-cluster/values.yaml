@@ -12,7 +12,7 @@ commonAnnotations: {}
 
 # global.imageRegistry, global.imagePullSecrets and global.storageClass apply unless cluster.spec sets those fields.
 
-# Keys that a parent chart reads from this chart's values, and that would be refused as Bitnami's or as misspelled.
+# Keys that a parent chart reads from this chart's values, and that would be reported as Bitnami's or as misspelled.
 parentValues: []
 
 # The etcd that this chart replaces. A new cluster does not start empty while that StatefulSet or its PVCs exist.

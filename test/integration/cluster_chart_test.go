@@ -165,18 +165,16 @@ func TestClusterChart_IgnoredValues(t *testing.T) {
 		return helm(t, append([]string{"template", "shop", parent, "--namespace=" + namespace}, args...)...)
 	}
 	const ignored = "--set=etcd.autoCompactionMode=revision,etcd.nodeSelector.a=b,etcd.replicas=5,etcd.archive.a=b,etcd.clsuter.a=b"
-	withLookup := append(lookupFlags(t, namespace), ignored)
-	_, refusal := template(withLookup...)
-	warned, err := template(ignored)
-	if refusal == nil || err != nil {
-		t.Fatalf("the installation ends with %v and without lookup with %v, want only the first refused", refusal, err)
+	warned, err := template(append(lookupFlags(t, namespace), ignored)...)
+	if err != nil {
+		t.Fatalf("an installation into an existing namespace is refused: %v", err)
 	}
 	for _, want := range []string{
 		"autoCompactionMode: use cluster.spec.etcd.autoCompaction", "nodeSelector: use cluster.spec.podTemplate.spec.nodeSelector",
 		"replicas: use cluster.spec.replicas", "archive: use archives", "clsuter: use cluster",
 	} {
-		if !strings.Contains(refusal.Error(), want) || !strings.Contains(warned, want) {
-			t.Errorf("%q is missing from the refusal or the warning:\n%v\n%s", want, refusal, warned)
+		if !strings.Contains(warned, want) {
+			t.Errorf("%q is missing from the warning:\n%s", want, warned)
 		}
 	}
 	for _, object := range objectsIn(t, parent, warned) {
@@ -184,11 +182,10 @@ func TestClusterChart_IgnoredValues(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := template(withLookup...); err != nil {
-		t.Errorf("an installed cluster is refused: %v", err)
-	}
-	if _, err := template("--set=etcd.replicaCount=5", "--is-upgrade"); err == nil {
-		t.Error("an upgrade accepts a value that no installed release can have")
+	for _, key := range []string{"auth", "disasterRecovery", "image", "persistence", "replicaCount", "resources", "spec"} {
+		if _, err := template("--set=etcd."+key+"=5", "--is-upgrade"); err == nil || !strings.Contains(err.Error(), key+": use") {
+			t.Errorf("%s, which no installed release can have, ends with %v", key, err)
+		}
 	}
 	if text, err := template("--set=etcd.prefix=/a,etcd.name=a,etcd.user=root,etcd.pdb=null,etcd.service.port=1,etcd.parentValues={service}"); err != nil ||
 		strings.Contains(text, "ignored-values") {

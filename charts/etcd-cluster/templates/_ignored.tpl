@@ -39,9 +39,8 @@ etcd-cluster.typos is a regular expression for a name in any case, with one lett
 {{- end }}
 
 {{- /*
-etcd-cluster.checkValues returns a warning if values are ignored. It fails instead for values that every version of the
-chart has refused, and for a cluster that is known to be new. That needs lookup, which finds the ConfigMap of every
-namespace if it works. Argo CD and helm template have no lookup, and render every upgrade as an installation.
+etcd-cluster.checkValues returns a warning if values are ignored. It fails only for values that every version of the
+chart has refused. Any other may be in a working release, which must install again after a disaster.
 */ -}}
 {{- define "etcd-cluster.checkValues" }}
 {{- with include "etcd-cluster.ignored" . | fromJson }}
@@ -50,9 +49,7 @@ namespace if it works. Argo CD and helm template have no lookup, and render ever
 {{-   $text = printf "%s\n  %s: %s." $text $key $advice }}
 {{- end }}
 {{- $text = print $text "\nRemove them, or set them to null. If a parent chart reads one itself, list it in parentValues" }}
-{{- $new := and (lookup "v1" "ConfigMap" $.Release.Namespace "kube-root-ca.crt")
-  (not (lookup "quorate.dev/v1alpha1" "EtcdCluster" $.Release.Namespace (include "etcd-cluster.fullname" $))) }}
-{{- if or $new (pick . "auth" "disasterRecovery" "image" "persistence" "replicaCount" "resources" "spec") }}
+{{- if pick . "auth" "disasterRecovery" "image" "persistence" "replicaCount" "resources" "spec" }}
 {{-   fail $text }}
 {{- end }}
 {{- $text }}
