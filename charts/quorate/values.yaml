@@ -82,6 +82,12 @@ monitoring:
   # Scrape the operator: quorate_*.
   operator:
     enabled: false
+    # For collectors that read no token file, such as Grafana Alloy: docs/operate/monitoring.md#other-collectors
+    tokenSecret:
+      # Creates a Secret with the token of a ServiceAccount that may only read the metrics. That token never expires.
+      create: false
+      # Otherwise, your own Secret in the operator's namespace, with the key token.
+      name: ""
   # Scrape the members of all clusters: etcd_*.
   members:
     enabled: false

@@ -55,4 +55,5 @@ spec:
         - {sourceLabels: [__name__], regex: '()quorate_(archive|certificate|cluster|member|user)_.+', targetLabel: service}
         - {sourceLabels: [exported_namespace, name], separator: /, regex: '(.+/.+)', targetLabel: name}
         - {sourceLabels: [exported_namespace, cluster], separator: /, regex: '(.+/.+)', targetLabel: cluster}
+        - {sourceLabels: [exported_namespace, etcd_cluster], separator: /, regex: '(.+/.+)', targetLabel: etcd_cluster}
         - {sourceLabels: [exported_namespace, member], separator: /, regex: '(.+/.+)', targetLabel: member}

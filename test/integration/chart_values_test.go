@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 )
@@ -108,6 +109,7 @@ func TestChartValues_AllAreRendered(t *testing.T) {
 	set := tree(t, file)
 	for path := range leaves("", tree(t, chart+"/values.yaml")) {
 		if strings.HasPrefix(path, "crds.") || strings.HasSuffix(path, ".enabled") || path == "namespaces" ||
+			path == "monitoring.operator.tokenSecret.create" ||
 			path == "nameOverride" { // fullnameOverride wins over it
 			continue // shown by the other tests
 		}
@@ -173,6 +175,45 @@ func TestChart_Monitoring(t *testing.T) {
 	}
 	if len(wanted) > 0 || len(specs) > 0 {
 		t.Errorf("the chart lacks %v; only config/prometheus has %v", wanted, specs)
+	}
+}
+
+func TestChart_MonitorTokenFromSecret(t *testing.T) {
+	for value, want := range map[string]struct {
+		secret string
+		parts  []string
+	}{
+		"name=own": {secret: "own"},
+		"create=true": {"etcd-metrics", []string{
+			"ServiceAccount etcd-metrics ", "Secret etcd-metrics map[kubernetes.io/service-account.name:etcd-metrics]",
+			"ClusterRoleBinding etcd-metrics etcd-metrics-reader [map[kind:ServiceAccount name:etcd-metrics namespace:" + operatorNamespace + "]]",
+		}},
+	} {
+		text := render(t, chart, operatorNamespace,
+			"--set=crds.enabled=false,fullnameOverride=etcd,monitoring.operator.enabled=true,monitoring.operator.tokenSecret."+value)
+		var credentials string
+		var parts []string
+		for _, object := range objectsIn(t, chart, text) {
+			name := object.GetKind() + " " + object.GetName() + " "
+			switch name {
+			case "ServiceMonitor etcd-operator ":
+				endpoints, _, _ := unstructured.NestedSlice(object.Object, "spec", "endpoints")
+				credentials = fmt.Sprint(endpoints[0].(map[string]any)["authorization"])
+			case "ServiceAccount etcd-metrics ":
+				parts = append(parts, name)
+			case "Secret etcd-metrics ":
+				parts = append(parts, name+fmt.Sprint(object.GetAnnotations()))
+			case "ClusterRoleBinding etcd-metrics ":
+				role, _, _ := unstructured.NestedString(object.Object, "roleRef", "name")
+				parts = append(parts, name+role+" "+fmt.Sprint(object.Object["subjects"]))
+			}
+		}
+		if credentials != "map[credentials:map[key:token name:"+want.secret+"]]" || strings.Contains(text, "bearerTokenFile") {
+			t.Errorf("with %s, the monitor has %s, want only the token of Secret %s", value, credentials, want.secret)
+		}
+		if diff := cmp.Diff(want.parts, parts); diff != "" {
+			t.Errorf("the objects for %s (-want +got):\n%s", value, diff)
+		}
 	}
 }
 

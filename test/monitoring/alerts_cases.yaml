@@ -244,26 +244,26 @@ tests:
   - name: 'archives: one falls behind, one has no archiver, one is complete, and the cluster of one hibernates'
     interval: 1m
     input_series:
-      - {series: 'quorate_archive_info{namespace="shop",name="behind",cluster="demo"}', values: '1x600'}
+      - {series: 'quorate_archive_info{namespace="shop",name="behind",cluster="demo",etcd_cluster="demo"}', values: '1x600'}
       - {series: 'quorate_archive_interval_seconds{namespace="shop",name="behind"}', values: '10x600'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="behind"}', values: '3600x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="behind",condition="Archiving",status="True"}', values: '1x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="behind",condition="Proven",status="True"}', values: '1x600'}
       - {series: 'quorate_archive_recoverable_until_timestamp_seconds{namespace="shop",name="behind"}', values: '0x600'}
       - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="behind"}', values: '0+60x600'}
-      - {series: 'quorate_archive_info{namespace="shop",name="none",cluster="demo"}', values: '1x600'}
+      - {series: 'quorate_archive_info{namespace="shop",name="none",cluster="demo",etcd_cluster="demo"}', values: '1x600'}
       - {series: 'quorate_archive_interval_seconds{namespace="shop",name="none"}', values: '10x600'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="none"}', values: '3600x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="none",condition="Archiving",status="False"}', values: '1x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="none",condition="Proven",status="True"}', values: '1x600'}
-      - {series: 'quorate_archive_info{namespace="shop",name="complete",cluster="demo"}', values: '1x600'}
+      - {series: 'quorate_archive_info{namespace="shop",name="complete",cluster="demo",etcd_cluster="demo"}', values: '1x600'}
       - {series: 'quorate_archive_interval_seconds{namespace="shop",name="complete"}', values: '10x600'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="complete"}', values: '3600x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="complete",condition="Archiving",status="True"}', values: '1x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="complete",condition="Proven",status="True"}', values: '1x600'}
       - {series: 'quorate_archive_recoverable_until_timestamp_seconds{namespace="shop",name="complete"}', values: '0+60x600'}
       - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="complete"}', values: '0+60x600'}
-      - {series: 'quorate_archive_info{namespace="shop",name="asleep",cluster="sleeper"}', values: '1x600'}
+      - {series: 'quorate_archive_info{namespace="shop",name="asleep",cluster="sleeper",etcd_cluster="sleeper"}', values: '1x600'}
       - {series: 'quorate_archive_interval_seconds{namespace="shop",name="asleep"}', values: '10x600'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="asleep"}', values: '3600x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="asleep",condition="Archiving",status="True"}', values: '1x600'}
@@ -284,21 +284,21 @@ tests:
   - name: 'rehearsals: one took place long ago, one has failed, and one succeeds each hour'
     interval: 1m
     input_series:
-      - {series: 'quorate_archive_info{namespace="shop",name="old",cluster="demo"}', values: '1x600'}
+      - {series: 'quorate_archive_info{namespace="shop",name="old",cluster="demo",etcd_cluster="demo"}', values: '1x600'}
       - {series: 'quorate_archive_interval_seconds{namespace="shop",name="old"}', values: '10x600'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="old"}', values: '3600x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="old",condition="Archiving",status="True"}', values: '1x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="old",condition="Proven",status="True"}', values: '1x600'}
       - {series: 'quorate_archive_recoverable_until_timestamp_seconds{namespace="shop",name="old"}', values: '0+60x600'}
       - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="old"}', values: '0x600'}
-      - {series: 'quorate_archive_info{namespace="shop",name="failed",cluster="demo"}', values: '1x600'}
+      - {series: 'quorate_archive_info{namespace="shop",name="failed",cluster="demo",etcd_cluster="demo"}', values: '1x600'}
       - {series: 'quorate_archive_interval_seconds{namespace="shop",name="failed"}', values: '10x600'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="failed"}', values: '3600x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="failed",condition="Archiving",status="True"}', values: '1x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="failed",condition="Proven",status="False"}', values: '1x600'}
       - {series: 'quorate_archive_recoverable_until_timestamp_seconds{namespace="shop",name="failed"}', values: '0+60x600'}
       - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="failed"}', values: '0+60x600'}
-      - {series: 'quorate_archive_info{namespace="shop",name="good",cluster="demo"}', values: '1x600'}
+      - {series: 'quorate_archive_info{namespace="shop",name="good",cluster="demo",etcd_cluster="demo"}', values: '1x600'}
       - {series: 'quorate_archive_interval_seconds{namespace="shop",name="good"}', values: '10x600'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="good"}', values: '3600x600'}
       - {series: 'quorate_archive_condition{namespace="shop",name="good",condition="Archiving",status="True"}', values: '1x600'}
@@ -318,10 +318,10 @@ tests:
     interval: 1m
     input_series:
       - {series: 'quorate_cluster_hibernated{namespace="shop",name="demo"}', values: '1x300'}
-      - {series: 'quorate_archive_info{namespace="shop",name="old",cluster="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="old",cluster="demo",etcd_cluster="demo"}', values: '1x300'}
       - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="old"}', values: '3600x300'}
       - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="old"}', values: '0x300'}
-      - {series: 'quorate_archive_info{namespace="shop",name="failed",cluster="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="failed",cluster="demo",etcd_cluster="demo"}', values: '1x300'}
       - {series: 'quorate_archive_condition{namespace="shop",name="failed",condition="Proven",status="False"}', values: '1x300'}
     alert_rule_test:
       - eval_time: 4h
@@ -329,6 +329,54 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: failed}
             exp_annotations: {summary: 'Restore tests of EtcdArchive shop/failed are failing or overdue'}
+  - name: 'archives: the collector overwrites cluster, even with the name of a hibernated one'
+    interval: 1m
+    input_series:
+      - {series: 'quorate_cluster_hibernated{namespace="shop",name="prod",cluster="prod"}', values: '1x300'}
+      - {series: 'quorate_cluster_hibernated{namespace="shop",name="sleeper",cluster="prod"}', values: '1x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="asleep",cluster="prod",etcd_cluster="sleeper"}', values: '1x300'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="asleep",condition="Archiving",status="False",cluster="prod"}', values: '1x300'}
+      - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="asleep",cluster="prod"}', values: '3600x300'}
+      - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="asleep",cluster="prod"}', values: '0x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="awake",cluster="prod",etcd_cluster="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="awake",condition="Archiving",status="False",cluster="prod"}', values: '1x300'}
+      - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="awake",cluster="prod"}', values: '3600x300'}
+      - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="awake",cluster="prod"}', values: '0x300'}
+    alert_rule_test:
+      - eval_time: 4h
+        alertname: QuorateArchiveOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: awake}
+            exp_annotations: {summary: 'Backups of EtcdArchive shop/awake are failing or late'}
+      - eval_time: 4h
+        alertname: QuorateArchiveUnproven
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: awake}
+            exp_annotations: {summary: 'Restore tests of EtcdArchive shop/awake are failing or overdue'}
+  - name: 'archives: an older operator has no etcd_cluster'
+    interval: 1m
+    input_series:
+      - {series: 'quorate_cluster_hibernated{namespace="shop",name="prod"}', values: '1x300'}
+      - {series: 'quorate_cluster_hibernated{namespace="shop",name="sleeper"}', values: '1x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="asleep",cluster="sleeper"}', values: '1x300'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="asleep",condition="Archiving",status="False"}', values: '1x300'}
+      - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="asleep"}', values: '3600x300'}
+      - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="asleep"}', values: '0x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="awake",cluster="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="awake",condition="Archiving",status="False"}', values: '1x300'}
+      - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="awake"}', values: '3600x300'}
+      - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="awake"}', values: '0x300'}
+    alert_rule_test:
+      - eval_time: 4h
+        alertname: QuorateArchiveOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: awake}
+            exp_annotations: {summary: 'Backups of EtcdArchive shop/awake are failing or late'}
+      - eval_time: 4h
+        alertname: QuorateArchiveUnproven
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: awake}
+            exp_annotations: {summary: 'Restore tests of EtcdArchive shop/awake are failing or overdue'}
   - name: 'archives: one lacks moments for some time, one has an old gap, and one lacks nothing'
     interval: 1m
     input_series:

@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -47,6 +49,49 @@ func TestAlerts_Promtool(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(t, promtool, dir, "check", "config", "prometheus.yml")
+}
+
+// The backup lag is the only panel that joins archives with their clusters.
+func TestDashboards_BackupLagWithAnyLabels(t *testing.T) {
+	t.Parallel()
+	queries, err := Queries(Root, "shop", "demo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	queries = slices.DeleteFunc(queries, func(q Query) bool { return !strings.Contains(q.Expr, "quorate_archive_info") })
+	if len(queries) != 2 {
+		t.Fatalf("want one query of each dashboard, got %v", queries)
+	}
+	type object = map[string]any
+	var checks, cases []object
+	for _, q := range queries {
+		labels := map[string]string{"quorate-cluster.json": "{}", "quorate-clusters.json": `{namespace="shop",name="demo"}`}
+		checks = append(checks, object{
+			"expr": q.Expr, "eval_time": "2m", "exp_samples": []object{{"labels": labels[q.Dashboard], "value": 120}},
+		})
+	}
+	const current, older = `cluster="demo",etcd_cluster="demo"`, `cluster="demo"`
+	for name, infos := range map[string][]string{
+		"as exported": {current}, "overwritten": {`cluster="prod",etcd_cluster="demo"`},
+		"an older operator": {older}, "during its upgrade": {older, current},
+	} {
+		series := []object{{
+			"series": `quorate_archive_recoverable_until_timestamp_seconds{namespace="shop",name="s3"}`, "values": "0x5",
+		}}
+		for _, labels := range infos {
+			series = append(series, object{"series": `quorate_archive_info{namespace="shop",name="s3",` + labels + "}", "values": "1x5"})
+		}
+		cases = append(cases, object{"name": name, "interval": "1m", "input_series": series, "promql_expr_test": checks})
+	}
+	text, err := yaml.Marshal(object{"tests": cases})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "cases.yaml"), text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	run(t, promtool(t), dir, "test", "rules", "cases.yaml")
 }
 
 func run(t *testing.T, program, dir string, args ...string) {

@@ -23,3 +23,14 @@ object: a manifest from config/. namespace: its target namespace. operator: the 
 ---
 {{ toYaml .object }}
 {{- end }}
+
+{{- /*
+quorate.metricsBinding renders the ClusterRoleBinding name, which lets an account in a namespace read the metrics.
+*/ -}}
+{{- define "quorate.metricsBinding" }}
+{{- $role := dict "apiGroup" "rbac.authorization.k8s.io" "kind" "ClusterRole" "name" "quorate-metrics-reader" }}
+{{- $binding := dict "apiVersion" "rbac.authorization.k8s.io/v1" "kind" "ClusterRoleBinding" "roleRef" $role }}
+{{- $_ := set $binding "metadata" (dict "name" .name) }}
+{{- $_ := set $binding "subjects" (list (dict "kind" "ServiceAccount" "name" .account)) }}
+{{- include "quorate.object" (dict "root" .root "object" $binding "operator" .namespace) }}
+{{- end }}

@@ -1,12 +1,20 @@
 {{- /* The objects of config/prometheus for the Prometheus operator, and the dashboards of config/grafana. */ -}}
 {{- $monitoring := .Values.monitoring }}
 {{- $place := dict "root" . "namespace" .Release.Namespace "operator" .Release.Namespace }}
+{{- /* helm upgrade --reuse-values leaves out the defaults of new values. */}}
+{{- $token := $monitoring.operator.tokenSecret | default dict }}
+{{- $scraper := include "quorate.name" (dict "root" . "name" "quorate-metrics") }}
+{{- $secret := $token.create | default false | ternary $scraper $token.name }}
 {{- range $what, $file := dict "operator" "operator_monitor" "members" "member_monitor" "alerts" "alerts" }}
 {{- if (get $monitoring $what).enabled }}
 {{- $object := $.Files.Get (printf "files/prometheus/%s.yaml" $file) | fromYaml }}
 {{- $_ := set $object.metadata "labels" $monitoring.labels }}
 {{- range $endpoint := concat (default (list) $object.spec.endpoints) (default (list) $object.spec.podMetricsEndpoints) }}
 {{- $_ := set $endpoint "interval" $monitoring.interval }}
+{{- if and $secret $endpoint.bearerTokenFile }}
+{{- $_ := unset $endpoint "bearerTokenFile" }}
+{{- $_ := set $endpoint "authorization" (dict "credentials" (dict "name" $secret "key" "token")) }}
+{{- end }}
 {{- with (get $monitoring $what).metricRelabelings }}
 {{- $_ := set $endpoint "metricRelabelings" . }}
 {{- end }}
@@ -14,13 +22,16 @@
 {{- include "quorate.object" (merge (dict "object" $object) $place) }}
 {{- end }}
 {{- end }}
-{{- if $monitoring.prometheus.serviceAccount }}
-{{- $role := dict "apiGroup" "rbac.authorization.k8s.io" "kind" "ClusterRole" "name" "quorate-metrics-reader" }}
-{{- $reader := dict "kind" "ServiceAccount" "name" $monitoring.prometheus.serviceAccount }}
-{{- $binding := dict "apiVersion" "rbac.authorization.k8s.io/v1" "kind" "ClusterRoleBinding" "roleRef" $role }}
-{{- $_ := set $binding "metadata" (dict "name" "quorate-prometheus") }}
-{{- $_ := set $binding "subjects" (list $reader) }}
-{{- include "quorate.object" (dict "root" . "object" $binding "operator" $monitoring.prometheus.namespace) }}
+{{- with $monitoring.prometheus.serviceAccount }}
+{{- include "quorate.metricsBinding" (dict "root" $ "name" "quorate-prometheus" "account" . "namespace" $monitoring.prometheus.namespace) }}
+{{- end }}
+{{- if $token.create }}
+{{- $account := dict "apiVersion" "v1" "kind" "ServiceAccount" "metadata" (dict "name" "quorate-metrics") }}
+{{- include "quorate.object" (merge (dict "object" $account) $place) }}
+{{- include "quorate.metricsBinding" (dict "root" . "name" "quorate-metrics" "account" $scraper "namespace" .Release.Namespace) }}
+{{- $metadata := dict "name" "quorate-metrics" "annotations" (dict "kubernetes.io/service-account.name" $scraper) }}
+{{- $object := dict "apiVersion" "v1" "kind" "Secret" "type" "kubernetes.io/service-account-token" "metadata" $metadata }}
+{{- include "quorate.object" (merge (dict "object" $object) $place) }}
 {{- end }}
 {{- if $monitoring.dashboards.enabled }}
 {{- range $path, $_ := .Files.Glob "files/grafana/*.json" }}

@@ -27,6 +27,11 @@ func troubles() []dashboard.ValueMapping {
 		meaning{2, "progressing", blue}, meaning{1, "hibernated", grey}, meaning{0, "healthy", green})
 }
 
+// archivedClusters has one series for each archive, with its cluster as etcd_cluster. Collectors may overwrite the
+// label cluster, so it only counts for an older operator, which has no etcd_cluster.
+const archivedClusters = `max by (namespace, name, etcd_cluster) (quorate_archive_info{etcd_cluster!=""}
+  or on (namespace, name) label_replace(quorate_archive_info, "etcd_cluster", "$1", "cluster", "(.*)"))`
+
 // allClusters lists all clusters, least healthy first.
 func allClusters() *dashboard.DashboardBuilder {
 	const of = `namespace=~"$namespace"`
@@ -34,8 +39,8 @@ func allClusters() *dashboard.DashboardBuilder {
 	most := func(what string) string { return fmt.Sprintf("max by (namespace, name) (%s)", what) }
 	archived := fmt.Sprintf(`min by (namespace, name) (label_replace(
   (time() - quorate_archive_recoverable_until_timestamp_seconds{%s})
-    * on (namespace, name) group_left (cluster) quorate_archive_info,
-  "name", "$1", "cluster", "(.*)"))`, of)
+    * on (namespace, name) group_left (etcd_cluster) %s,
+  "name", "$1", "etcd_cluster", "(.*)"))`, of, archivedClusters)
 	worst := []cog.Builder[common.TableSortByFieldState]{
 		common.NewTableSortByFieldStateBuilder().DisplayName("State").Desc(true),
 	}

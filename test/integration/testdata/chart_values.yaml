@@ -60,6 +60,7 @@ extraEnv:
 monitoring:
   operator:
     enabled: true
+    tokenSecret: {name: scrape-token}
   members:
     metricRelabelings: [{action: drop, sourceLabels: [__name__], regex: grpc_server_handled_total}]
     enabled: true
