@@ -104,7 +104,7 @@ func TestCRDRollback_UpgradeFromReleasedPolicy(t *testing.T) {
 	})
 }
 
-// olderChart is the operator's chart as it was before some fields and the rollback policy existed.
+// olderChart is the operator's chart as it was before some fields, a value and the rollback policy existed.
 func olderChart(t *testing.T, fields ...string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "quorate")
@@ -121,6 +121,9 @@ func olderChart(t *testing.T, fields ...string) string {
 		t.Fatal(err)
 	}
 	writeFile(t, filepath.Join(dir, "files", "crds", "quorate.dev_etcdclusters.yaml"), string(content))
+	if _, err := run(t, "sed", "-i", "/defaultPeerAddresses/d", dir+"/values.yaml", dir+"/values.schema.json"); err != nil {
+		t.Fatal(err)
+	}
 	return dir
 }
 
@@ -148,8 +151,8 @@ func TestCRDRollback_HelmKeepsEveryField(t *testing.T) {
 	const refusal = "could delete fields from every EtcdCluster"
 	own.awaitRefusal(t, revisedCRD(t, "etcdclusters", olderRevision), refusal)
 	release(refusal, "rollback", "quorate", "1")
-	release("", "upgrade", "quorate", older, "--reuse-values", "--set=crds.enabled=false") // as the refusal says
-	release(refusal, "rollback", "quorate", "1")                                           // the policy has outlived its release
+	release("", "upgrade", "quorate", older, "--reset-then-reuse-values", "--set=crds.enabled=false") // as the refusal says
+	release(refusal, "rollback", "quorate", "1")                                                      // the policy has outlived its release
 	release("", "upgrade", "quorate", packaged(t), "--set=crds.enabled=true")
 	now := cluster.DeepCopy()
 	if err := own.Client.Get(t.Context(), client.ObjectKeyFromObject(cluster), now); err != nil {
