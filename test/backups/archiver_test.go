@@ -332,6 +332,10 @@ func TestArchiver_GivesWayToAnotherOwner(t *testing.T) {
 			if reverts != tt.reverts || strings.Contains(ready, name+" on Deployment demo-archiver") != (reverts > 0) {
 				t.Errorf("after %d reverts (want %d), the status says: %s", reverts, tt.reverts, ready)
 			}
+			action := w.condition(v1alpha1.ConditionActionRequired)
+			if action.Status != metav1.ConditionFalse || strings.Contains(action.Message, "FieldConceded") != (reverts > 0) {
+				t.Errorf("after %d reverts, ActionRequired is %s: %s", reverts, action.Status, action.Message)
+			}
 		})
 	}
 }

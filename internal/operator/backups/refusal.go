@@ -33,5 +33,5 @@ type Refusals struct {
 	// ArchiverPod and JobPod are why the Deployment and a Job get no Pod.
 	ArchiverPod, JobPod *reasons.Problem
 	// Overridden names the values that admission or another owner does not let the operator set.
-	Overridden string
+	Overridden reasons.Problems
 }

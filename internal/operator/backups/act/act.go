@@ -70,7 +70,7 @@ func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Arc
 	if err != nil && refusals.Write == nil {
 		return refusals, err
 	}
-	refusals.Overridden = keeper.Overridden()
+	refusals.Overridden = keeper.Notices()
 	if d.ExplainArchiver != nil {
 		refused := e.tryPod(ctx, d.ExplainArchiver, d.ExplainArchiver.Spec.Template)
 		refusals.ArchiverPod = backups.OfRefusal(refused, a.Spec.ClusterName)

@@ -70,7 +70,7 @@ func (v archiveView) problems(ready, archiving, proven verdict, gaps []v1alpha1.
 	for i := range all {
 		all[i].Message = state.StripVarying(all[i].Message)
 	}
-	return append(all, v.rivalry()...)
+	return slices.Concat(all, v.rivalry(), v.refusals.Overridden)
 }
 
 // ready summarizes the other conditions, and adds anything else that the user must know.
@@ -99,7 +99,9 @@ func (v archiveView) ready(archiving, proven verdict, s *v1alpha1.EtcdArchiveSta
 	case v.plan.HoldsSettings:
 		archiving.Message += ". Backup Pods keep their previous settings until the EtcdCluster is Ready with its new spec"
 	}
-	archiving.Message = reasons.Join(archiving.Message, v.refusals.Overridden)
+	for _, p := range v.refusals.Overridden {
+		archiving.Message = reasons.Join(archiving.Message, p.Message)
+	}
 	return archiving
 }
 
