@@ -192,7 +192,7 @@ func (s KeepFormerVolumes) String() string {
 func (s GiveUpRestore) String() string {
 	return "cancel the restore, recovery or takeover that " + s.Record + " records"
 }
-func (s FinishRecovery) String() string { return "record that the recovery is finished" }
+func (s FinishRecovery) String() string { return "record that the cluster has started" }
 
 func (InspectVolume) live() bool     { return false }
 func (DeleteHelper) live() bool      { return false }
