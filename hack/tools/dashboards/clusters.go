@@ -30,7 +30,8 @@ func troubles() []dashboard.ValueMapping {
 // archivedClusters has one series for each archive, with its cluster as etcd_cluster. Collectors may overwrite the
 // label cluster, so it only counts for an older operator, which has no etcd_cluster.
 const archivedClusters = `max by (namespace, name, etcd_cluster) (quorate_archive_info{etcd_cluster!=""}
-  or on (namespace, name) label_replace(quorate_archive_info{etcd_cluster=""}, "etcd_cluster", "$1", "cluster", "(.*)"))`
+  or on (namespace, name)
+    label_replace(quorate_archive_info{etcd_cluster=""}, "etcd_cluster", "$1", "cluster", "(.*)"))`
 
 // allClusters lists all clusters, least healthy first.
 func allClusters() *dashboard.DashboardBuilder {
