@@ -65,9 +65,12 @@ func (o *fillOptions) fillFrom(
 		if size := point.Path.Full.Size; size == 0 || !hasRoom(near, max(size, quota)) {
 			near = work
 		}
-		data.Database, data.Origin, data.State = filepath.Join(near, "new.db"), point.Origin(o.target, began), point.String()
+		data.Database = filepath.Join(near, "new.db")
+		data.Origin = point.Origin(o.target, began)
+		data.State = point.String()
 		built, err := archive.BuildDatabase(ctx, storage, point, near, data.Database)
-		data.Digest, data.Bump = built.Digest, point.Highest-point.Path.Revision+salvage.RevisionBump
+		data.Digest = built.Digest
+		data.Bump = point.Highest - point.Path.Revision + salvage.RevisionBump
 		return data, err
 	})
 }

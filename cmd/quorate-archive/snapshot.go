@@ -85,7 +85,9 @@ func take(
 		return nil, err
 	}
 	if point.Name != "" {
-		point.Full, point.Revision, point.Time = taken.Full.Name(), taken.Full.Revision, taken.Time
+		point.Full = taken.Full.Name()
+		point.Revision = taken.Full.Revision
+		point.Time = taken.Time
 		err = archive.WriteNamedBackup(ctx, store.Within(storage, taken.Lineage.ID), point)
 	}
 	return &taken, err

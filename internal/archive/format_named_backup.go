@@ -73,7 +73,9 @@ func ReleaseNamedBackups(ctx context.Context, storage store.Store, owner string,
 		return err
 	}
 	for _, n := range idx.Backups {
-		if n.Owner != owner || slices.Contains(kept, n.ID) || now.Sub(n.Time) < backupGracePeriod {
+		released := n.Owner == owner && !slices.Contains(kept, n.ID)
+		recent := now.Sub(n.Time) < backupGracePeriod
+		if !released || recent {
 			continue
 		}
 		if err := storage.Delete(ctx, n.objectName()); errors.Is(err, store.ErrKept) {

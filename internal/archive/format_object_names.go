@@ -18,8 +18,11 @@ const (
 	supersedesDir = "supersedes/"
 	// damagedDir contains a marker for each object that a reader found damaged, named after that object.
 	damagedDir = "damaged/"
-	// deniedDir contains deniedName and the summaries. It sorts after damagedDir, and before what they summarize.
-	deniedDir  = "denied/"
+	// deniedDir is used only while the store refuses deletions. It has summaries, which let a listing jump over the old
+	// segments and heads. A listing must meet a summary after its damage marker and before the objects that it stands
+	// for, so this name has to sort between "damaged/" and "head/".
+	deniedDir = "denied/"
+	// deniedName records that the store refused the last deletion.
 	deniedName = deniedDir + "deletes"
 
 	packedSuffix   = ".zst"

@@ -61,10 +61,14 @@ func (idx LineageIndex) groupForMerge(before time.Time) [][]Segment {
 	for _, s := range idx.Segments {
 		follows := len(group) > 0 && idx.canMerge(group[len(group)-1], s)
 		if !follows || size+s.Size > mergedBytes {
-			groups, group, size = append(groups, group), nil, 0
+			groups = append(groups, group)
+			group = nil
+			size = 0
 		}
-		if s.Size < mergedBytes/2 && s.Until.Before(before) && !isSummary(s.Name()) {
-			group, size = append(group, s), size+s.Size
+		small := s.Size < mergedBytes/2
+		if small && s.Until.Before(before) && !isSummary(s.Name()) {
+			group = append(group, s)
+			size += s.Size
 		}
 	}
 	groups = append(groups, group)
@@ -74,8 +78,10 @@ func (idx LineageIndex) groupForMerge(before time.Time) [][]Segment {
 // canMerge reports whether two segments can become one. The log is split at each full copy, so that each part expires
 // with its copy, and where the clock went back, so that the names show that.
 func (idx LineageIndex) canMerge(s, next Segment) bool {
-	return s.Last > 0 && next.First == s.Last+1 && !isFuture(s.Until, next.From) &&
-		!slices.ContainsFunc(idx.Fulls, func(f Full) bool { return s.First <= f.Revision && f.Revision < next.Last })
+	consecutive := s.Last > 0 && next.First == s.Last+1
+	clockWentBack := isFuture(s.Until, next.From)
+	liesBetween := func(f Full) bool { return s.First <= f.Revision && f.Revision < next.Last }
+	return consecutive && !clockWentBack && !slices.ContainsFunc(idx.Fulls, liesBetween)
 }
 
 func mergeGroup(ctx context.Context, storage store.Store, group []Segment) error {

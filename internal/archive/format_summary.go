@@ -88,12 +88,14 @@ func (idx LineageIndex) deleteSummaries(ctx context.Context, storage store.Store
 // headSummaries returns an object name for each run of heads that retention would delete.
 func (idx LineageIndex) headSummaries() (names []string) {
 	idx.heads = slices.DeleteFunc(slices.Clone(idx.heads), isSummary)
-	outdated, from := sets.New(idx.outdatedMarks(0)...), ""
+	outdated := sets.New(idx.outdatedMarks(0)...)
+	from := ""
 	for _, head := range idx.heads {
 		if outdated.Has(head) {
 			from = cmp.Or(from, head)
 		} else if from != "" {
-			names, from = append(names, deniedDir+from+headsUntil+strings.TrimPrefix(head, logname.HeadDir)), ""
+			names = append(names, deniedDir+from+headsUntil+strings.TrimPrefix(head, logname.HeadDir))
+			from = ""
 		}
 	}
 	return names

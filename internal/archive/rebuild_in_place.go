@@ -22,7 +22,9 @@ const (
 // of the copy is live. Otherwise a new file is smaller. It saves nothing if a hash must be checked, which reads every
 // record.
 func (f *folding) amendBase() (done bool, err error) {
-	if f.fresh || f.hasher != nil || f.logged > f.live || f.dead > f.live/wasteDivisor || f.deadCount > maxDeadRecords {
+	mostlyFromLog := f.logged > f.live
+	tooMuchDead := f.dead > f.live/wasteDivisor || f.deadCount > maxDeadRecords
+	if f.fresh || f.hasher != nil || mostlyFromLog || tooMuchDead {
 		return false, nil
 	}
 	path := f.out.path

@@ -99,7 +99,10 @@ func (idx LineageIndex) storeNext(
 	if next, err = AvoidName(ctx, storage, next, out, idx.Marked); err != nil {
 		return report.Proof{}, err
 	}
-	next.Folded, next.Etcd, next.Taken, next.SourceTaken = true, path.Full.Etcd, path.endTime(), path.Full.sourceTaken()
+	next.Folded = true
+	next.Etcd = path.Full.Etcd
+	next.Taken = path.endTime()
+	next.SourceTaken = path.Full.sourceTaken()
 	p := report.Proof{Full: next.Name(), Revision: next.Revision, Keys: folded.Keys, Hash: folded.Proven}
 	if test != nil {
 		if p.Etcd, err = test(ctx, out, next.Revision, folded.Keys); err != nil {

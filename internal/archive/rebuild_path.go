@@ -73,7 +73,9 @@ func (idx LineageIndex) segmentsAfter(revision int64) (chain []Segment, last int
 			if best == nil || s.First > best.Last+1 {
 				break
 			}
-			chain, last, best = append(chain, *best), best.Last, nil
+			chain = append(chain, *best)
+			last = best.Last
+			best = nil
 		}
 		if s.Last > last && (best == nil || s.Last > best.Last) {
 			best = s

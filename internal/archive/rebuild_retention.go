@@ -60,7 +60,8 @@ func unusualPauses(tests []time.Time, now time.Time, window time.Duration) (tota
 	slices.SortFunc(tests, time.Time.Compare)
 	for _, at := range slices.Backward(tests) {
 		if at.Before(now) {
-			pauses, now = append(pauses, now.Sub(at)), at
+			pauses = append(pauses, now.Sub(at))
+			now = at
 		}
 	}
 	usual := max(longDay, min(longWeekend, window/2))
@@ -117,7 +118,8 @@ func expireListed(ctx context.Context, storage store.Store, now time.Time, windo
 // can be deleted. The state at begin is rebuilt from the newest full copy before it. Invariant: that copy is proven, so
 // that nothing is deleted before what replaces it is known to work. Copies with a name stay.
 func (idx LineageIndex) expiredObjects(proofs []report.Proof, begin, now time.Time) []string {
-	kept, first := idx.retainedCopies(), idx.firstNeeded(proofs, begin, now)
+	kept := idx.retainedCopies()
+	first := idx.firstNeeded(proofs, begin, now)
 	var names []string
 	for _, f := range idx.Fulls {
 		if f.Revision < first.Revision && !slices.Contains(kept, f.Name()) {
@@ -130,13 +132,15 @@ func (idx LineageIndex) expiredObjects(proofs []report.Proof, begin, now time.Ti
 		}
 	}
 	for _, p := range proofs {
-		if (p.Revision < first.Revision && !slices.Contains(kept, p.Full)) || isOutdated(p, proofs, begin, now) {
+		copyExpires := p.Revision < first.Revision && !slices.Contains(kept, p.Full)
+		if copyExpires || isOutdated(p, proofs, begin, now) {
 			names = append(names, proofName(p))
 		}
 	}
 	for i, m := range idx.Moments {
 		later := idx.Moments[i+1:]
-		if m.Revision < first.Revision || (len(later) > 0 && later[0].Revision == m.Revision && later[0].Time.Before(begin)) {
+		repeatedBeforeWindow := len(later) > 0 && later[0].Revision == m.Revision && later[0].Time.Before(begin)
+		if m.Revision < first.Revision || repeatedBeforeWindow {
 			names = append(names, logname.Mark(momentDir, m.Revision, m.Time))
 		}
 	}
@@ -164,7 +168,9 @@ func (idx LineageIndex) outdatedMarks(first int64) (names []string) {
 		revision, _, isHead := logname.ParseMark(logname.HeadDir, name)
 		next, _, _ := logname.ParseMark(logname.HeadDir, idx.heads[i+1])
 		continues := func(s query.Span) bool { return s.First <= revision+1 && revision+1 <= s.Last }
-		if !isHead || revision == next || revision < first || slices.ContainsFunc(logged, continues) {
+		lastOfRevision := isHead && revision != next
+		precedesGap := lastOfRevision && revision >= first && !slices.ContainsFunc(logged, continues)
+		if !precedesGap {
 			names = append(names, name)
 		}
 	}
@@ -204,7 +210,8 @@ func (idx LineageIndex) firstNeeded(proofs []report.Proof, begin, now time.Time)
 		proven := slices.ContainsFunc(proofs, func(p report.Proof) bool {
 			return !p.At.After(begin) && p.Full == f.Name()
 		})
-		if proven && current && !f.Taken.IsZero() && !taken.After(begin) {
+		beforeWindow := !f.Taken.IsZero() && !taken.After(begin)
+		if proven && current && beforeWindow {
 			first = f
 		}
 	}

@@ -102,7 +102,9 @@ func findIn(ctx context.Context, all []indexedLineage, t Target) (Point, error) 
 	for _, other := range all {
 		p.Highest = max(p.Highest, other.lastRevision(), other.ParentRevision)
 	}
-	p.Lineage, p.index, p.known = l.Lineage, l.LineageIndex, map[string]int64{}
+	p.Lineage = l.Lineage
+	p.index = l.LineageIndex
+	p.known = map[string]int64{}
 	for _, other := range all {
 		p.known[other.ID] = other.lastRevision()
 	}

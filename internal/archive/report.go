@@ -100,7 +100,9 @@ func (l indexedLineage) buildReport(ctx context.Context, k KeyChecks, stored rep
 	r := report.Report{
 		Bytes: idx.Bytes, Lost: idx.findLostRevisions(spans), Marked: idx.Marked, Undescribed: idx.undescribed,
 	}
-	r.Lineage, r.Holes, r.Locked = stored.Lineage, idx.findHoles(spans), idx.lockedRange()
+	r.Lineage = stored.Lineage
+	r.Holes = idx.findHoles(spans)
+	r.Locked = idx.lockedRange()
 	if spans = trimBackupSpans(idx.withoutLocked().Spans(), idx.Backups); len(spans) > 0 {
 		last := spans[len(spans)-1]
 		r.From, r.Until, r.Revision = spans[0].From, last.Until, last.Last

@@ -228,7 +228,9 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 	if idx, err = idx.WithoutDamaged().CheckCopies(ctx, storage); err != nil {
 		return err
 	}
-	a.avoided, a.last, a.lastSegment = idx.Marked, archive.Revision{}, archive.Segment{}
+	a.avoided = idx.Marked
+	a.last = archive.Revision{}
+	a.lastSegment = archive.Segment{}
 	if n := len(idx.Fulls); n > 0 {
 		a.last = archive.Revision{Number: idx.Fulls[n-1].Revision, Time: idx.Fulls[n-1].Taken}
 	}

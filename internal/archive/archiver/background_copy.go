@@ -40,7 +40,9 @@ func (a *Archiver) startCopy(ctx context.Context) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	done := make(chan copyResult, 1)
 	a.background = backgroundCopy{cancel: cancel, done: done}
-	last, avoided, storage := a.last, slices.Clone(a.avoided), store.Within(a.Store, a.lineage.ID)
+	last := a.last
+	avoided := slices.Clone(a.avoided)
+	storage := store.Within(a.Store, a.lineage.ID)
 	go func() {
 		defer cancel()
 		f, err := a.copyInBackground(ctx, last, avoided, storage)

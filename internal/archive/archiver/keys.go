@@ -51,7 +51,9 @@ func (a *Archiver) noteUpload(name string) {
 func (a *Archiver) surveyWithKeys(ctx context.Context, stored report.State) (report.Report, error) {
 	k := &a.keys
 	if version := a.keyVersion(); k.surveyor.Checks == nil || k.version != version || k.lineage != stored.Lineage {
-		k.surveyor.Checks, k.version, k.lineage = archive.KeyChecks{}, version, stored.Lineage
+		k.surveyor.Checks = archive.KeyChecks{}
+		k.version = version
+		k.lineage = stored.Lineage
 	}
 	r, err := k.surveyor.Survey(ctx, a.Store, stored, a.Supersedes)
 	if err == nil && r.NeedsKey() {
@@ -66,6 +68,8 @@ func (a *Archiver) surveyWithKeys(ctx context.Context, stored report.State) (rep
 // copyForKeys makes a full copy due. One is enough for a version of the keys, so another has to wait like any repair.
 func (a *Archiver) copyForKeys(version int) {
 	if k := &a.keys; a.due == "" && (k.copiedFor != version || time.Since(k.copiedAt) >= repairPause) {
-		a.due, k.copiedFor, k.copiedAt = dueToKey, version, time.Now()
+		a.due = dueToKey
+		k.copiedFor = version
+		k.copiedAt = time.Now()
 	}
 }

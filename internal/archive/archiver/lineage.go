@@ -137,8 +137,12 @@ func (a *Archiver) enqueueLineage(ctx context.Context, l archive.Lineage) error 
 func (a *Archiver) closeLineage() {
 	a.cancelCopy()
 	a.lineage = archive.Lineage{Parent: a.lineage.ID, ParentRevision: a.last.Number}
-	a.full, a.last, a.lastSegment = archive.Full{}, archive.Revision{}, archive.Segment{}
-	a.avoided, a.gap, a.due = nil, "", ""
+	a.full = archive.Full{}
+	a.last = archive.Revision{}
+	a.lastSegment = archive.Segment{}
+	a.avoided = nil
+	a.gap = ""
+	a.due = ""
 }
 
 // markRunning records in the lineage that this archiver is running, once.
