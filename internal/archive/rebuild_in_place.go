@@ -42,7 +42,10 @@ func (f *folding) amendBase() (done bool, err error) {
 		return false, err
 	}
 	// ext4 immediately flushes a file that replaces another, which is not needed yet.
-	if err := errors.Join(os.Remove(path), os.Rename(half, path)); err != nil {
+	if err := os.Remove(path); err != nil {
+		return false, fmt.Errorf("write a database: %w", err)
+	}
+	if err := os.Rename(half, path); err != nil {
 		return false, fmt.Errorf("write a database: %w", err)
 	}
 	whole.path = path

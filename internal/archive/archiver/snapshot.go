@@ -69,7 +69,10 @@ func (a *Archiver) storeLastRevision(ctx context.Context, path string, f archive
 		return err
 	}
 	last.Time = f.Taken
-	if err := errors.Join(a.writeRevision(ctx, last), a.sealSegment(ctx)); err != nil {
+	if err := a.writeRevision(ctx, last); err != nil {
+		return err
+	}
+	if err := a.sealSegment(ctx); err != nil {
 		return err
 	}
 	_, err = a.outbox.uploadAll(ctx)

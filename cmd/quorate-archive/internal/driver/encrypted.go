@@ -83,14 +83,22 @@ func (e encrypted) Create(ctx context.Context, name string, content io.Reader) e
 	}
 	out, pipe := io.Pipe()
 	go func() {
-		w, err := age.Encrypt(pipe, recipients(identities)...)
-		if err == nil {
-			_, err = io.Copy(w, content)
-			err = errors.Join(err, w.Close())
-		}
+		err := encryptTo(pipe, content, identities)
 		_ = pipe.CloseWithError(err) // returns no error
 	}()
 	return errors.Join(e.Store.Create(ctx, name, out), out.Close())
+}
+
+// encryptTo writes age's last chunk only after all the content, so that a part of it never decrypts as the whole.
+func encryptTo(out io.Writer, content io.Reader, identities []age.Identity) error {
+	w, err := age.Encrypt(out, recipients(identities)...)
+	if err != nil {
+		return err
+	}
+	if _, err := io.Copy(w, content); err != nil {
+		return err
+	}
+	return w.Close()
 }
 
 func (e encrypted) Open(ctx context.Context, name string) (io.ReadCloser, error) {

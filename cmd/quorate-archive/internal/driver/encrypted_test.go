@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"filippo.io/age"
 
@@ -176,5 +178,23 @@ func TestKeysOf_OnlyThoseThatDecrypt(t *testing.T) {
 	}
 	if got := report.KeyIDs("AGE-SECRET-KEY-1"); !slices.Equal(got, []string{"c47d16d4a4e8600f"}) {
 		t.Errorf("the stored format of an ID has changed: %v", got)
+	}
+}
+
+func TestEncryptTo_FailedSourceGetsNoEnd(t *testing.T) {
+	t.Parallel()
+	identity, _ := identities(t)
+	broken := errors.New("the disk failed")
+	source := io.MultiReader(strings.NewReader("a part"), iotest.ErrReader(broken))
+	var sent bytes.Buffer
+	if err := encryptTo(&sent, source, []age.Identity{identity}); !errors.Is(err, broken) {
+		t.Errorf("the error is %v", err)
+	}
+	content, err := age.Decrypt(&sent, identity)
+	if err == nil {
+		_, err = io.ReadAll(content)
+	}
+	if err == nil {
+		t.Error("what was sent decrypts as a complete object")
 	}
 }
