@@ -48,7 +48,7 @@ func openAzure(d v1alpha1.AzureDestination, secret keys) (*azureContainer, error
 
 // azureClient takes the key or the signature of a Secret, or else the identity of the Pod.
 func azureClient(account, address string, values map[string]string) (*container.Client, error) {
-	options := &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: storeClient()}}
+	options := &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: storeClient(0)}}
 	if key := values["AZURE_STORAGE_KEY"]; key != "" {
 		shared, err := container.NewSharedKeyCredential(account, key)
 		if err != nil {
@@ -87,26 +87,35 @@ func (c *azureContainer) Create(ctx context.Context, name string, content io.Rea
 		bloberror.UnauthorizedBlobOverwrite) {
 		return nil // it is there
 	}
+	if answer, is := errors.AsType[*azcore.ResponseError](err); is {
+		return unlessStored(ctx, c, name, answer.StatusCode, c.explain(err))
+	}
 	return c.explain(err)
 }
 
-// Open reads an object, and reconnects if the connection breaks.
+// Open reads an object.
 func (c *azureContainer) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+	return startDownload(ctx, name, c.openRest)
+}
+
+func (c *azureContainer) openRest(ctx context.Context, name string, offset int64) (rest, error) {
 	client, err := c.client.get()
 	if err != nil {
-		return nil, err
+		return rest{}, err
 	}
-	answer, err := client.NewBlobClient(name).DownloadStream(ctx, nil)
+	options := &blob.DownloadStreamOptions{Range: blob.HTTPRange{Offset: offset}}
+	answer, err := client.NewBlobClient(name).DownloadStream(ctx, options)
 	switch {
 	case err == nil:
-		return answer.NewRetryReader(ctx, nil), nil
+		version := string(ptr.Deref(answer.ETag, ""))
+		return rest{ReadCloser: answer.Body, version: version, ranged: answer.ContentRange != nil}, nil
 	case bloberror.HasCode(err, bloberror.BlobNotFound):
-		return nil, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
+		return rest{}, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
 	case bloberror.HasCode(err, bloberror.BlobArchived, bloberror.BlobBeingRehydrated):
-		return nil, fmt.Errorf("read %s: %w: it is in the archive tier. Rehydrate it to an online tier, and remove the "+
-			"lifecycle rule that moved it", name, store.ErrUnreadable)
+		return rest{}, fmt.Errorf("read %s: %w: it is in the archive tier. Rehydrate it to an online tier, and remove "+
+			"the lifecycle rule that moved it", name, store.ErrUnreadable)
 	default:
-		return nil, c.explain(err)
+		return rest{}, c.explain(err)
 	}
 }
 
@@ -122,6 +131,9 @@ func (c *azureContainer) List(ctx context.Context, prefix string, skip store.Ski
 		page, err := pages.NextPage(ctx)
 		if err != nil {
 			return nil, c.explain(err)
+		}
+		if page.Segment == nil {
+			return nil, errors.New("the answer of the store is not a listing: check its endpoint")
 		}
 		for _, b := range page.Segment.BlobItems {
 			if ptr.Deref(b.Properties.ResourceType, "") != "directory" && (skip == nil || skip(*b.Name) == "") {
@@ -167,7 +179,7 @@ func (c *azureContainer) explain(err error) error {
 	case errors.As(err, &answer):
 		return quoteAzure(answer)
 	case errors.As(err, &request):
-		return fmt.Errorf("the store cannot be reached: %w", request.Err) // its URL can have a signature in it
+		return &reworded{"the store cannot be reached: " + request.Err.Error(), err} // its URL can have a signature
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)
 	}

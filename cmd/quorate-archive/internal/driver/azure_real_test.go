@@ -67,6 +67,13 @@ func TestAzure(t *testing.T) {
 		}
 		storetest.KeepsPromises(t, store.Within(signed, "signature"), partBytes)
 	})
+	t.Run("faults", func(t *testing.T) {
+		survivesFaults(t, strings.TrimSuffix(*d.Endpoint, "/shop"), storetest.AzureAnswers, func(endpoint string) v1alpha1.ArchiveDestination {
+			proxied := d
+			proxied.Endpoint = new(endpoint + "/shop")
+			return v1alpha1.ArchiveDestination{Azure: &proxied}
+		})
+	})
 	elsewhere := d
 	elsewhere.Container = "missing"
 	refusals{

@@ -35,6 +35,9 @@ type googleBucket struct {
 // googleKey names the file with the key of a service account, which is the content of a Secret.
 const googleKey = "GOOGLE_APPLICATION_CREDENTIALS"
 
+// googleResends gives a request three attempts, as the S3 client does. Google's client makes one.
+const googleResends = 2
+
 func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 	b := &googleBucket{name: d.Bucket, client: &current[*storage.ObjectsService]{
 		read: func() (map[string]string, error) {
@@ -53,7 +56,7 @@ func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 // googleClient uses the key that the environment specifies. Without a key, Google provides the Pod's identity.
 func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	identity, err := credentials.DetectDefault(&credentials.DetectOptions{
-		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true, Client: storeClient(),
+		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true, Client: storeClient(0),
 	})
 	switch hasKey := os.Getenv(googleKey) != ""; {
 	case err != nil && hasKey:
@@ -64,7 +67,7 @@ func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	case !hasKey:
 		identity.TokenProvider = googleIdentity{identity.TokenProvider}
 	}
-	client := storeClient()
+	client := storeClient(googleResends)
 	if err := httptransport.AddAuthorizationMiddleware(client, identity); err != nil {
 		return nil, fmt.Errorf("prepare connections to the store: %w", err)
 	}
@@ -91,31 +94,42 @@ func (b *googleBucket) Create(ctx context.Context, name string, content io.Reade
 	if answers(err, http.StatusPreconditionFailed) {
 		return nil // it is there
 	}
+	if answer, is := errors.AsType[*googleapi.Error](err); is {
+		return unlessStored(ctx, b, name, answer.Code, b.explain(err))
+	}
 	return b.explain(err)
 }
 
 // Open reads an object.
 func (b *googleBucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+	return startDownload(ctx, name, b.openRest)
+}
+
+func (b *googleBucket) openRest(ctx context.Context, name string, offset int64) (rest, error) {
 	objects, err := b.client.get()
 	if err != nil {
-		return nil, err
+		return rest{}, err
+	}
+	call := objects.Get(b.name, name).Context(ctx)
+	if offset > 0 {
+		call.Header().Set("Range", rangeFrom(offset))
 	}
 	var answer *http.Response
-	err = again(func() (err error) {
-		answer, err = objects.Get(b.name, name).Context(ctx).Download() //nolint:bodyclose // who reads it closes it
+	err = retryUnavailable(func() (err error) {
+		answer, err = call.Download() //nolint:bodyclose // who reads it closes it
 		return err
 	})
 	if answers(err, http.StatusNotFound) {
 		// A missing bucket is reported in the same way.
 		if _, listErr := objects.List(b.name).MaxResults(1).Context(ctx).Do(); answers(listErr, http.StatusNotFound) {
-			return nil, b.explain(listErr)
+			return rest{}, b.explain(listErr)
 		}
-		return nil, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
+		return rest{}, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
 	}
 	if err != nil {
-		return nil, b.explain(err)
+		return rest{}, b.explain(err)
 	}
-	return answer.Body, nil
+	return restOf(answer.Body, answer.Header), nil
 }
 
 // List requests 1,000 names at a time.
@@ -140,7 +154,7 @@ func listPages(call *storage.ObjectsListCall, l *store.Listing) error {
 	}
 	for token := ""; ; {
 		var page *storage.Objects
-		err := again(func() (err error) {
+		err := retryUnavailable(func() (err error) {
 			page, err = call.PageToken(token).Fields("nextPageToken", "items(name,size)").Do()
 			return err
 		})
@@ -164,7 +178,7 @@ func (b *googleBucket) Delete(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	err = again(func() error { return objects.Delete(b.name, name).Context(ctx).Do() })
+	err = retryUnavailable(func() error { return objects.Delete(b.name, name).Context(ctx).Do() })
 	switch {
 	case answers(err, http.StatusNotFound):
 		return nil
@@ -175,8 +189,8 @@ func (b *googleBucket) Delete(ctx context.Context, name string) error {
 	}
 }
 
-// again retries a few times while the store reports that it is temporarily unavailable.
-func again(request func() error) error {
+// retryUnavailable retries a few times while the store reports that it is temporarily unavailable.
+func retryUnavailable(request func() error) error {
 	pauses := wait.Backoff{Duration: 500 * time.Millisecond, Factor: 2, Jitter: 0.5, Steps: 4}
 	return retry.OnError(pauses, func(err error) bool {
 		var answer *googleapi.Error

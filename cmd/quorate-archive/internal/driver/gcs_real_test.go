@@ -72,3 +72,10 @@ func TestGCS_ErrorsAreExplained(t *testing.T) {
 		},
 	}.explained(t)
 }
+
+func TestGCS_Faults(t *testing.T) {
+	d := googleServer(t)
+	survivesFaults(t, *d.Endpoint, storetest.GCSAnswers, func(endpoint string) v1alpha1.ArchiveDestination {
+		return v1alpha1.ArchiveDestination{GCS: &v1alpha1.GCSDestination{Bucket: d.Bucket, Endpoint: &endpoint}}
+	})
+}

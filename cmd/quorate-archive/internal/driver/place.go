@@ -69,7 +69,7 @@ func (p *Place) whole() (storage store.Store, prefix string, err error) {
 	default:
 		err = errors.New("--destination is missing: specify spec.destination of the EtcdArchive, as JSON")
 	}
-	return storage, prefix, err
+	return redacting{storage, secret}, prefix, err
 }
 
 // spellings are the names that a folder below a prefix can have. The first has single slashes, however the prefix is

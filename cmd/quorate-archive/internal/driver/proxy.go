@@ -27,9 +27,12 @@ func storeProxy() func(*http.Request) (*url.URL, error) {
 	}
 }
 
-// storeClient connects to the storage, or to the service that issues its tokens.
-func storeClient() *http.Client {
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.Proxy, transport.MaxIdleConnsPerHost = storeProxy(), archive.ParallelReads
-	return httpclient.New(transport)
+// storeClient connects to the storage, or to the service that issues its tokens. Resends is as in transport.
+func storeClient(resends int) *http.Client {
+	connections := http.DefaultTransport.(*http.Transport).Clone()
+	connections.Proxy = storeProxy()
+	connections.MaxIdleConnsPerHost = archive.ParallelReads
+	// HTTP/2 keeps a connection after a request on it has timed out, so only a ping gets rid of a dead one.
+	connections.HTTP2 = &http.HTTP2Config{SendPingTimeout: silenceLimit / 2, PingTimeout: silenceLimit}
+	return httpclient.New(newTransport(connections, resends))
 }

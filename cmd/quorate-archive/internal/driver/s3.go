@@ -35,6 +35,11 @@ const (
 	caPath = "/ca/ca.crt"
 )
 
+// s3Keys are the keys of a Secret with credentials for S3.
+var s3Keys = []string{
+	"AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY", "AWS_SESSION_TOKEN",
+}
+
 // bucket is a Store in S3.
 type bucket struct {
 	client *current[*minio.Client]
@@ -66,8 +71,7 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 	}
 	b.client = &current[*minio.Client]{
 		read: func() (map[string]string, error) {
-			values, err := secret.read("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY",
-				"AWS_SESSION_TOKEN")
+			values, err := secret.read(s3Keys...)
 			if err != nil {
 				return nil, err
 			}
@@ -93,12 +97,13 @@ func S3WithClient(client *minio.Client, name string) store.Store {
 
 // newClient takes the keys of a Secret, or else the identity of the Pod.
 func (b *bucket) newClient(u *url.URL, region string, values map[string]string) (*minio.Client, error) {
-	transport, err := minio.DefaultTransport(u.Scheme == "https")
+	connections, err := minio.DefaultTransport(u.Scheme == "https")
 	if err != nil {
 		return nil, fmt.Errorf("prepare connections to the store: %w", err)
 	}
-	transport.Proxy, transport.MaxIdleConnsPerHost = storeProxy(), archive.ParallelReads
-	if err := trust(transport); err != nil {
+	connections.Proxy = storeProxy()
+	connections.MaxIdleConnsPerHost = archive.ParallelReads
+	if err := trust(connections); err != nil {
 		return nil, err
 	}
 	id := cmp.Or(values["AWS_ACCESS_KEY_ID"], values["AWS_ACCESS_KEY"])
@@ -113,7 +118,7 @@ func (b *bucket) newClient(u *url.URL, region string, values map[string]string) 
 		identity = credentials.NewChainCredentials([]credentials.Provider{&b.identity})
 	}
 	client, err := minio.New(u.Host, &minio.Options{
-		Creds: identity, Secure: u.Scheme == "https", Region: region, Transport: transport, MaxRetries: 3,
+		Creds: identity, Secure: u.Scheme == "https", Region: region, Transport: newTransport(connections, 0), MaxRetries: 3,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("the endpoint of the store: %w", err)
@@ -149,14 +154,8 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 	if err != nil {
 		return err
 	}
-	var first bytes.Buffer
-	if known, is := content.(*bytes.Reader); is {
-		first.Grow(min(known.Len(), partBytes) + bytes.MinRead) // a buffer that grows is copied each time
-	}
-	size := int64(-1) // of a multipart upload
-	if _, err := io.CopyN(&first, content, partBytes); errors.Is(err, io.EOF) {
-		size = int64(first.Len())
-	} else if err != nil {
+	first, size, err := readFirstPart(content)
+	if err != nil {
 		return fmt.Errorf("read the data to upload: %w", err)
 	}
 	if size >= 0 && !b.unconditional.Load() {
@@ -170,7 +169,7 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 			b.unconditional.Store(true)
 		case answer.Code == "ConditionalRequestConflict": // a concurrent writer was creating it
 		default:
-			return b.explain(err)
+			return b.explainUpload(ctx, name, err)
 		}
 	}
 	// Some stores do not support conditions, and Amazon S3 accepts none at the start of a multipart upload. That is
@@ -178,8 +177,28 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 	if _, err := client.StatObject(ctx, b.name, name, minio.StatObjectOptions{}); err == nil {
 		return nil // it is there
 	}
-	_, err = client.PutObject(ctx, b.name, name, io.MultiReader(&first, content), size, b.uploadOptions())
-	return b.explain(err)
+	_, err = client.PutObject(ctx, b.name, name, io.MultiReader(first, content), size, b.uploadOptions())
+	return b.explainUpload(ctx, name, err)
+}
+
+// readFirstPart also returns the size of the content, or -1 if it needs a multipart upload.
+func readFirstPart(content io.Reader) (*bytes.Buffer, int64, error) {
+	const small = 1 << 20
+	var first bytes.Buffer
+	_, err := io.CopyN(&first, content, small)
+	if err == nil {
+		first.Grow(partBytes - small + bytes.MinRead) // by doubling, it would end at twice the size
+		_, err = io.CopyN(&first, content, partBytes-small)
+	}
+	if errors.Is(err, io.EOF) {
+		return &first, int64(first.Len()), nil
+	}
+	return &first, -1, err
+}
+
+// explainUpload returns nil if the object is stored after all.
+func (b *bucket) explainUpload(ctx context.Context, name string, err error) error {
+	return unlessStored(ctx, b, name, minio.ToErrorResponse(err).StatusCode, b.explain(err))
 }
 
 // uploadOptions use a checksum that all stores support, and that stores with object locks require.
@@ -191,27 +210,35 @@ func (b *bucket) uploadOptions() minio.PutObjectOptions {
 
 // Open reads an object.
 func (b *bucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+	return startDownload(ctx, name, b.openRest)
+}
+
+func (b *bucket) openRest(ctx context.Context, name string, offset int64) (rest, error) {
 	client, err := b.client.get()
 	if err != nil {
-		return nil, err
+		return rest{}, err
+	}
+	var options minio.GetObjectOptions
+	if offset > 0 {
+		options.Set("Range", rangeFrom(offset))
 	}
 	// The client's own GetObject asks for the properties first, which an object in cold storage has, too.
-	object, _, _, err := (minio.Core{Client: client}).GetObject(ctx, b.name, name, minio.GetObjectOptions{})
+	object, _, header, err := (minio.Core{Client: client}).GetObject(ctx, b.name, name, options)
 	switch minio.ToErrorResponse(err).Code {
 	case minio.NoSuchKey:
 		// A missing bucket is reported in the same way.
 		if there, bucketErr := client.BucketExists(ctx, b.name); bucketErr == nil && !there {
-			return nil, b.explain(minio.ErrorResponse{Code: minio.NoSuchBucket})
+			return rest{}, b.explain(minio.ErrorResponse{Code: minio.NoSuchBucket})
 		}
-		return nil, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
+		return rest{}, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
 	case minio.InvalidObjectState:
-		return nil, fmt.Errorf("read %s: %w: a lifecycle rule has moved it to cold storage. Restore it there, and "+
+		return rest{}, fmt.Errorf("read %s: %w: a lifecycle rule has moved it to cold storage. Restore it there, and "+
 			"exclude the archive from that rule", name, store.ErrUnreadable)
 	}
 	if err != nil {
-		return nil, b.explain(err)
+		return rest{}, b.explain(err)
 	}
-	return object, nil
+	return restOf(object, header), nil
 }
 
 // List requests 1,000 names at a time.

@@ -77,3 +77,10 @@ func TestPrefix_LegacyOnFileBackedStore(t *testing.T) {
 		}
 	}
 }
+
+func TestS3_Faults(t *testing.T) {
+	d := gateway(t)
+	survivesFaults(t, *d.Endpoint, storetest.S3Answers, func(endpoint string) v1alpha1.ArchiveDestination {
+		return v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: d.Bucket, Region: d.Region, Endpoint: &endpoint}}
+	})
+}

@@ -1,0 +1,136 @@
+package driver
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// exchange returns the status of a request, and how long it took on the virtual clock.
+func exchange(t *testing.T, through *transport) (int, time.Duration) {
+	began := time.Now()
+	response, err := through.RoundTrip(httptest.NewRequestWithContext(t.Context(), http.MethodPut, "/", strings.NewReader("whole")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := response.Body.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return response.StatusCode, time.Since(began)
+}
+
+func TestTransport_Throttling(t *testing.T) {
+	t.Parallel()
+	const slowDown, forever = "<Error><Code>SlowDown</Code></Error>", time.Hour
+	for name, tt := range map[string]struct {
+		answer, retryAfter string
+		// idle is the time since the store last served a request, and lasts is for how long it answers 503.
+		idle, lasts time.Duration
+		want        int
+		least, most time.Duration
+	}{
+		"a limit for each minute":   {answer: slowDown, idle: forever, lasts: time.Minute, want: 200, least: time.Minute, most: 70 * time.Second},
+		"it says how long to wait":  {answer: slowDown, retryAfter: "7", lasts: time.Second, want: 200, least: 7 * time.Second, most: 8 * time.Second},
+		"it asks for too long":      {answer: slowDown, retryAfter: "600", lasts: forever, want: 503},
+		"it never serves again":     {answer: slowDown, lasts: forever, want: 503, least: 80 * time.Second, most: throttlePatience},
+		"a proxy with a limit":      {lasts: time.Second, want: 200, least: time.Second, most: 2 * time.Second},
+		"a proxy whose store fails": {lasts: forever, want: 503, least: busyPatience, most: 2 * busyPatience},
+		"a proxy without its store": {idle: 10 * time.Second, lasts: forever, want: 503},
+		"MinIO has lost its quorum": {answer: "<Code>SlowDownWrite</Code>", idle: 10 * time.Second, lasts: forever, want: 503},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var until time.Time
+				through := &transport{silence: time.Minute, next: roundTripper(func(r *http.Request) (*http.Response, error) {
+					if content, err := io.ReadAll(r.Body); err != nil || string(content) != "whole" {
+						t.Errorf("an attempt sends %q, %v", content, err)
+					}
+					w := httptest.NewRecorder()
+					if time.Now().Before(until) {
+						w.Header().Set("Retry-After", tt.retryAfter)
+						http.Error(w, tt.answer, http.StatusServiceUnavailable)
+					}
+					return w.Result(), nil
+				})}
+				for range 2 { // a relapse gets the same patience
+					until = time.Time{}
+					exchange(t, through)
+					time.Sleep(tt.idle)
+					until = time.Now().Add(tt.lasts)
+					status, took := exchange(t, through)
+					if status != tt.want || took < tt.least || took > tt.most {
+						t.Errorf("got %d after %s, want %d after %s to %s", status, took, tt.want, tt.least, tt.most)
+					}
+					if tt.retryAfter != "" {
+						continue
+					}
+					if _, again := exchange(t, through); again > 2*longestPause {
+						t.Errorf("the client's own retry waits another %s", again)
+					}
+				}
+			})
+		})
+	}
+}
+
+// trickle yields one byte after each pause.
+type trickle struct {
+	ctx   context.Context
+	pause time.Duration
+	left  int
+}
+
+func (s *trickle) Read([]byte) (int, error) {
+	if s.left == 0 {
+		return 0, io.EOF
+	}
+	s.left--
+	return 1, sleep(s.ctx, s.pause)
+}
+
+func TestTransport_LimitsOnlySilence(t *testing.T) {
+	t.Parallel()
+	const slow, silent = 50 * time.Second, 70 * time.Second
+	for name, tt := range map[string]struct {
+		upload, download, reader time.Duration
+		want                     error
+	}{
+		"both directions are slow": {upload: slow, download: slow},
+		"the reader is slow":       {reader: time.Hour},
+		"the upload stalls":        {upload: silent, want: errSilent},
+		"the download stalls":      {download: silent, want: errSilent},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				through := &transport{silence: time.Minute, next: roundTripper(func(r *http.Request) (*http.Response, error) {
+					for err := error(nil); !errors.Is(err, io.EOF); _, err = r.Body.Read(make([]byte, 1)) {
+						if err := sleep(r.Context(), tt.upload); err != nil {
+							return nil, err
+						}
+					}
+					return &http.Response{StatusCode: http.StatusOK, Request: r, Body: io.NopCloser(&trickle{r.Context(), tt.download, 10})}, nil
+				})}
+				ctx := context.WithValue(t.Context(), downloadKey{}, true)
+				response, err := through.RoundTrip(httptest.NewRequestWithContext(ctx, http.MethodPut, "/", strings.NewReader("0123456789")))
+				if err == nil {
+					time.Sleep(tt.reader)
+					_, err = io.ReadAll(response.Body)
+					err = errors.Join(err, response.Request.Context().Err(), response.Body.Close())
+				}
+				if !errors.Is(err, tt.want) {
+					t.Errorf("the error is %v, want %v", err, tt.want)
+				}
+			})
+		})
+	}
+}
