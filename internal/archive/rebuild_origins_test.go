@@ -37,6 +37,9 @@ var beginnings = map[string]beginning{
 	"older lineage":                {`{"lineage":"1","asked":"revision 5","supersedes":{"$ID":$END}}`, clockBump, true},
 	"another folder":               {`{"lineage":"x","supersedes":{"x":$END}}`, clockBump, false},
 	"another folder in place":      {`{"lineage":"x","replaces":$CLUSTER,"supersedes":{"x":5}}`, clockBump, true},
+	"first of two archives":        {`{"lineage":"x","sourceCluster":$CLUSTER,"supersedes":{"x":$END}}`, clockBump, true},
+	"archive that had less":        {`{"lineage":"x","sourceCluster":$CLUSTER,"supersedes":{"x":5}}`, clockBump, false},
+	"archive of another cluster":   {`{"lineage":"x","sourceCluster":99,"supersedes":{"x":$END}}`, clockBump, false},
 	"lagging copy of the folder":   {`{"lineage":"$ID","supersedes":{"$ID":5}}`, clockBump, false},
 	"copy that lacks a lineage":    {`{"lineage":"1","asked":"revision 5","supersedes":{"1":100}}`, clockBump, false},
 	"99d21290: newest state":       {`{"lineage":"$ID"}`, clockBump, true},
@@ -162,5 +165,42 @@ func TestCandidates_DescriptionsExpired(t *testing.T) {
 	}
 	if all, err := readLineages(t.Context(), storage); err != nil || idsOf(findCandidates(all)) != last {
 		t.Errorf("the candidates are %s (%v), want only %s", idsOf(findCandidates(all)), err, last)
+	}
+}
+
+// One cluster backs up to two folders, and comes back from the first.
+func TestCandidates_SecondArchiveAfterRestoreFromFirst(t *testing.T) {
+	t.Parallel()
+	folder := func(name string, ends ...int64) (all []indexedLineage) {
+		for i, end := range ends {
+			l := indexedLineage{Lineage: Lineage{ID: fmt.Sprint(name, i+1), Cluster: 1, Created: day(1 + i)}}
+			l.Fulls = []Full{{Revision: 50, Size: 1, Taken: l.Created}}
+			l.Segments = []Segment{{First: 51, Last: end, From: l.Created, Until: l.Created}}
+			all = append(all, l)
+		}
+		return all
+	}
+	for name, tt := range map[string]struct {
+		first, second []int64
+		to            Target
+		want          string
+	}{
+		"both have everything":                {first: []int64{100}, second: []int64{100}, want: "new"},
+		"the second has an older snapshot":    {first: []int64{100}, second: []int64{80}, want: "new"},
+		"an earlier state is restored":        {first: []int64{100}, second: []int64{100}, to: Target{Revision: 60}, want: "new"},
+		"the second has one more write":       {first: []int64{100}, second: []int64{101}, want: "b1, new"},
+		"only the first has seen a rollback":  {first: []int64{90, 100}, second: []int64{90}, to: Target{Lineage: "a2"}, want: "b1, new"},
+		"only the second has seen a rollback": {first: []int64{100}, second: []int64{100, 70}, want: "b1, b2, new"},
+	} {
+		p, err := findIn(t.Context(), folder("a", tt.first...), tt.to)
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		restored := indexedLineage{Lineage: Lineage{ID: "new", Cluster: 2, Created: day(6)}}
+		restored.Fulls = []Full{{Revision: clockBump, Compacted: clockBump, Size: 1, Taken: day(6), Origin: p.Origin(tt.to, day(5))}}
+		restored.Fulls[0].Origin.Cluster = 2
+		if got := idsOf(findCandidates(append(folder("b", tt.second...), restored))); got != tt.want {
+			t.Errorf("%s: the candidates are %s, want %s", name, got, tt.want)
+		}
 	}
 }

@@ -79,7 +79,7 @@ func (t Target) requestKey() string {
 func (p Point) Origin(t Target, now time.Time) salvage.Origin {
 	return salvage.Origin{
 		At: now.UTC(), Replaces: t.Replaces, Lineage: p.Lineage.ID, Revision: p.Path.Revision, Asked: t.requestKey(),
-		Supersedes: p.known,
+		Supersedes: p.known, SourceCluster: p.sourceCluster,
 	}
 }
 

@@ -48,11 +48,27 @@ func (l indexedLineage) isSuccessorOf(earlier indexedLineage, all []indexedLinea
 		return false
 	case l.continuesImportAfter(earlier, all):
 		return false
+	case earlier.mirrorsSourceOf(origin, all): // if it has more than the source had, it may hold the only copy of that
+		return earlier.lastRevision() <= origin.Supersedes[origin.Lineage]
 	case origin.Supersedes != nil:
 		return earlier.lastRevision() <= origin.Supersedes[earlier.ID]
 	default: // without that record, only a restore with a target can have passed over other lineages of this folder
 		return origin.Lineage == earlier.ID || (origin.Asked != "" && l.rootLineage(all).ID != l.ID)
 	}
+}
+
+// mirrorsSourceOf reports whether l is a second backup of the cluster that a restore took from another folder.
+func (l indexedLineage) mirrorsSourceOf(origin salvage.Origin, all []indexedLineage) bool {
+	_, sameFolder := origin.Supersedes[l.ID]
+	return !sameFolder && l.Cluster == origin.SourceCluster && l.isOnlyLineageOfCluster(all)
+}
+
+// isOnlyLineageOfCluster reports whether the cluster's ID and a revision identify a state of l. A cluster that was
+// rolled back keeps its ID, and uses the same revisions for other writes.
+func (l indexedLineage) isOnlyLineageOfCluster(all []indexedLineage) bool {
+	return l.Cluster != 0 && !slices.ContainsFunc(all, func(o indexedLineage) bool {
+		return o.Cluster == l.Cluster && o.ID != l.ID && o.lastRevision() > 0
+	})
 }
 
 // hasOutlived reports whether l was still written after a later lineage began, as during a restore drill, or when a

@@ -54,6 +54,8 @@ type Point struct {
 	index LineageIndex
 	// known has the last revision of each lineage in the folder when the point was chosen.
 	known map[string]int64
+	// sourceCluster is as in salvage.Origin.
+	sourceCluster uint64
 }
 
 // String describes the state for users.
@@ -107,6 +109,9 @@ func findIn(ctx context.Context, all []indexedLineage, t Target) (Point, error) 
 	p.known = map[string]int64{}
 	for _, other := range all {
 		p.known[other.ID] = other.lastRevision()
+	}
+	if l.isOnlyLineageOfCluster(all) {
+		p.sourceCluster = l.Cluster
 	}
 	return p, nil
 }

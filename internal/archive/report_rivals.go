@@ -44,7 +44,9 @@ func rivalsIn(
 			rival := report.Rival{
 				Lineage: l.ID, Began: l.describeOrigin(all), Earlier: l.Created.Before(all[own].Created), Active: active,
 			}
-			if origin := all[own].dataOrigin(); origin.Lineage == l.ID && origin.Revision < l.lastRevision() {
+			origin := all[own].dataOrigin()
+			ofSource := origin.Lineage == l.ID || l.mirrorsSourceOf(origin, all)
+			if ofSource && origin.Revision < l.lastRevision() {
 				rival.Began += fmt.Sprintf("; this cluster lacks its writes after revision %d", origin.Revision)
 			}
 			rival.Revision, rival.Time = l.newestState()

@@ -38,6 +38,9 @@ type Origin struct {
 	// Supersedes has the last revision of each lineage in the folder that was restored from. Earlier releases
 	// do not record it.
 	Supersedes map[string]int64 `json:"supersedes,omitempty"`
+	// SourceCluster is the ID of the cluster that wrote Lineage, by which its lineage in another folder is recognized.
+	// It is 0 if that cluster was rolled back, and in the records of earlier releases.
+	SourceCluster uint64 `json:"sourceCluster,omitempty"`
 }
 
 // ReadOrigin returns the origin in a database, or the zero value if it has no readable one.
