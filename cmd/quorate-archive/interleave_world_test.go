@@ -275,7 +275,7 @@ func (w *world) startArchiver() {
 
 // keeper has a restore test that compares the copy with the client's record, instead of starting etcd.
 func (w *world) keeper(work string) *keeper {
-	return &keeper{work: work, window: w.window, log: w, test: func(string) archive.RestoreTest {
+	return &keeper{work: work, window: w.window, log: w, keys: archive.FolderKeyChecks{}, test: func(string) archive.RestoreTest {
 		return func(_ context.Context, snapshot string, revision int64, _ int) (string, error) {
 			_, err := w.etcd.compare(snapshot, revision)
 			return "3.6.0", err

@@ -23,6 +23,8 @@ type keeper struct {
 	owner  string
 	kept   []string
 	log    io.Writer
+	// keys is what this run has found out about the encryption keys.
+	keys archive.FolderKeyChecks
 	// tested means that this run has already tested the newest copy.
 	tested bool
 	// test returns the restore test for a working directory.
@@ -31,6 +33,7 @@ type keeper struct {
 
 func (k *keeper) flags(fs *flag.FlagSet) {
 	k.log = os.Stderr
+	k.keys = archive.FolderKeyChecks{}
 	programs := archive.Programs{Etcd: "etcd", Etcdutl: "etcdutl"}
 	k.test = func(work string) archive.RestoreTest { return programs.RestoreTest(work) } // with the parsed port
 	fs.StringVar(&k.work, "work", os.TempDir(), "working directory with space for three copies of the database")
@@ -84,7 +87,8 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upk
 	if err != nil && !denied {
 		return err
 	}
-	proof, untested := archive.BuildNextCopy(ctx, storage, k.work, k.test(k.work), u.Current && !k.tested)
+	keys := k.keys.Of(u.ID)
+	proof, untested := archive.BuildNextCopy(ctx, storage, keys, k.work, k.test(k.work), u.Current && !k.tested)
 	if errors.Is(untested, archive.ErrNothingNew) {
 		untested = nil
 	}
@@ -96,7 +100,7 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upk
 			return err
 		}
 	}
-	expired, err := archive.Expire(ctx, storage, clock.Now(ctx), u.Window)
+	expired, err := archive.Expire(ctx, storage, keys, clock.Now(ctx), u.Window)
 	if errors.Is(err, store.ErrKept) || (err == nil && denied) {
 		fmt.Fprintln(k.log, store.ErrKept)
 		err = archive.Summarize(ctx, storage)

@@ -33,34 +33,51 @@ func snapshot(ctx context.Context, fs *commandLine) error {
 	if err != nil {
 		return err
 	}
-	storage := archive.CacheDescriptions(opened)
 	point.Owner = k.owner
-	taken, err := archive.FindNamedBackup(ctx, storage, point) // an earlier attempt may not have reported it
+	made, failed := k.runSnapshot(ctx, opened, snapshotRequest{to.connect, point, *schedule, supersedes})
+	if made == nil {
+		return failed
+	}
+	return errors.Join(failed, salvage.WriteReport(*made))
+}
+
+// snapshotRequest is what the flags of the snapshot command ask for.
+type snapshotRequest struct {
+	connect    func() (*clientv3.Client, error)
+	point      archive.NamedBackup
+	schedule   bool
+	supersedes []string
+}
+
+// runSnapshot returns a report even if the upkeep after the snapshot fails.
+func (k *keeper) runSnapshot(ctx context.Context, opened store.Store, r snapshotRequest) (*report.Made, error) {
+	storage := archive.CacheDescriptions(opened)
+	taken, err := archive.FindNamedBackup(ctx, storage, r.point) // an earlier attempt may not have reported it
 	if err == nil && taken == nil {
-		taken, err = take(ctx, storage, to.connect, k, point, *schedule)
+		taken, err = take(ctx, storage, r.connect, *k, r.point, r.schedule)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var failed error
 	var rivalry *report.Rivalry
-	if *schedule && point.Name == "" {
-		found, err := archive.Rivals(ctx, storage, taken.Lineage.ID, supersedes, clock.Now(ctx))
+	if r.schedule && r.point.Name == "" {
+		found, err := archive.Rivals(ctx, storage, taken.Lineage.ID, r.supersedes, clock.Now(ctx))
 		if err == nil {
 			rivalry = &found
 		}
 		k.tested = true
 		failed = errors.Join(err, k.keep(ctx, storage))
 	}
-	made, err := taken.Report(ctx, storage, failed)
+	made, err := taken.Report(ctx, storage, k.keys.Of(taken.Lineage.ID), failed)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if made.KeyIDs, err = driver.KeysOf(ctx, opened, taken.Lineage.ID+"/"+taken.Full.Name()); err != nil {
-		return err
+		return nil, err
 	}
 	made.Rivalry = rivalry
-	return errors.Join(failed, salvage.WriteReport(made))
+	return &made, failed
 }
 
 func take(
@@ -74,7 +91,8 @@ func take(
 	}
 	defer func() { _ = client.Close() }() // the process is exiting
 	o := archiver.Options{
-		Client: client, MetricsOf: metricsOf, Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(k.log, nil)),
+		Client: client, MetricsOf: metricsOf, Store: storage, KeyChecks: k.keys, Work: k.work,
+		Log: slog.New(slog.NewTextHandler(k.log, nil)),
 	}
 	taken, err := k.takeAndProve(ctx, o, schedule)
 	if errors.As(err, new(*archive.Damaged)) { // an idle cluster's copy is reused until it is marked

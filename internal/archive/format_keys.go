@@ -35,6 +35,21 @@ const (
 // KeyChecks remembers which objects of a lineage are locked. It is valid as long as the keys stay the same.
 type KeyChecks map[string]bool
 
+// FolderKeyChecks has the KeyChecks of each lineage, so that the steps of one run open each object only once. It is
+// never stored: retention has to know what today's keys can read.
+type FolderKeyChecks map[string]KeyChecks
+
+// Of returns the checks of a lineage. If f is nil, they are not shared.
+func (f FolderKeyChecks) Of(lineage string) KeyChecks {
+	if f == nil {
+		return KeyChecks{}
+	}
+	if f[lineage] == nil {
+		f[lineage] = KeyChecks{}
+	}
+	return f[lineage]
+}
+
 // findLocked returns the objects that need another key. It reads only the start of each.
 func (k KeyChecks) findLocked(ctx context.Context, storage store.Store, names []string) ([]string, error) {
 	var mu sync.Mutex
@@ -66,8 +81,8 @@ func tryOpen(ctx context.Context, storage store.Store, name string) error {
 }
 
 // CheckCopies returns the index with its locked full copies noted.
-func (idx LineageIndex) CheckCopies(ctx context.Context, storage store.Store) (_ LineageIndex, err error) {
-	idx.Locked, err = KeyChecks{}.findLocked(ctx, storage, namesOf(idx.Fulls))
+func (idx LineageIndex) CheckCopies(ctx context.Context, storage store.Store, k KeyChecks) (_ LineageIndex, err error) {
+	idx.Locked, err = k.findLocked(ctx, storage, namesOf(idx.Fulls))
 	return idx, err
 }
 

@@ -34,7 +34,7 @@ func TestMergeAndExpire_DeletionForbidden(t *testing.T) {
 		if err := Summarize(t.Context(), storage); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Expire(t.Context(), storage, day(9), time.Hour); err != nil {
+		if _, err := Expire(t.Context(), storage, KeyChecks{}, day(9), time.Hour); err != nil {
 			t.Fatal(err)
 		}
 	}

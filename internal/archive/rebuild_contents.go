@@ -34,7 +34,7 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 		entry, within := &a.Lineages[i], store.Within(storage, l.ID)
 		idx, err := ReadIndex(ctx, within)
 		if err == nil {
-			idx, err = idx.CheckCopies(ctx, within)
+			idx, err = idx.CheckCopies(ctx, within, KeyChecks{})
 		}
 		if err == nil {
 			read = slices.Insert(read, 0, indexedLineage{Lineage: l, LineageIndex: idx})

@@ -49,7 +49,7 @@ func TestBuildNextCopy_CorruptCopyFailsOnlyTheCurrentLineage(t *testing.T) {
 	t.Parallel()
 	storage := memoryStore{Full{Revision: 9, Sum: "a"}.Name(): []byte("x")}
 	for _, current := range []bool{true, false} {
-		_, err := BuildNextCopy(t.Context(), storage, t.TempDir(), nil, current)
+		_, err := BuildNextCopy(t.Context(), storage, KeyChecks{}, t.TempDir(), nil, current)
 		if err == nil || errors.Is(err, ErrNothingNew) == current {
 			t.Errorf("current is %t, and the error is %v", current, err)
 		}

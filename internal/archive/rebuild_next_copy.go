@@ -32,17 +32,17 @@ type RestoreTest func(ctx context.Context, snapshot string, revision int64, keys
 // contacting the cluster. It uses the newest revision for which the members reported a hash, or else the last revision.
 // If nothing was written since the newest copy, it verifies that copy, unless it has passed before and again is false.
 func BuildNextCopy(
-	ctx context.Context, storage store.Store, work string, test RestoreTest, again bool,
+	ctx context.Context, storage store.Store, keys KeyChecks, work string, test RestoreTest, again bool,
 ) (p report.Proof, err error) {
 	err = AvoidDamaged(ctx, storage, func() (err error) {
-		p, err = tryNextCopy(ctx, storage, work, test, again)
+		p, err = tryNextCopy(ctx, storage, keys, work, test, again)
 		return err
 	})
 	return p, err
 }
 
 func tryNextCopy(
-	ctx context.Context, storage store.Store, work string, test RestoreTest, again bool,
+	ctx context.Context, storage store.Store, keys KeyChecks, work string, test RestoreTest, again bool,
 ) (report.Proof, error) {
 	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
@@ -52,7 +52,7 @@ func tryNextCopy(
 		return report.Proof{}, fmt.Errorf("the newest state cannot be restored until the archiver has replaced what is "+
 			"damaged: %s", joinAbridged(slices.DeleteFunc(idx.Marked, isSummary), ", "))
 	}
-	if idx, err = (KeyChecks{}).checkIndex(ctx, storage, idx.WithoutDamaged(), 0); err != nil {
+	if idx, err = keys.checkIndex(ctx, storage, idx.WithoutDamaged(), 0); err != nil {
 		return report.Proof{}, err
 	}
 	newest, found := idx.BaseCopy()

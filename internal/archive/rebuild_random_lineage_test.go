@@ -195,7 +195,7 @@ func (p *past) archive(t *rapid.T, storage store.Store) {
 		note(storage.Create(t.Context(), logname.Mark(logname.HeadDir, p.last(), at), strings.NewReader("complete\n")))
 	}
 	if rapid.Bool().Draw(t, "next copy") {
-		_, err := BuildNextCopy(t.Context(), storage, p.work, nil, false)
+		_, err := BuildNextCopy(t.Context(), storage, KeyChecks{}, p.work, nil, false)
 		if err != nil && !errors.Is(err, ErrNothingNew) {
 			t.Fatal(err)
 		}

@@ -81,21 +81,23 @@ func unusualPauses(tests []time.Time, now time.Time, window time.Duration) (tota
 
 // Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number. It
 // stops with store.ErrKept at the first one that the store keeps.
-func Expire(ctx context.Context, storage store.Store, now time.Time, window time.Duration) (int, error) {
-	deleted, err := expireListed(ctx, storage, now, window)
+func Expire(ctx context.Context, storage store.Store, k KeyChecks, now time.Time, window time.Duration) (int, error) {
+	deleted, err := expireListed(ctx, storage, k, now, window)
 	if !slices.ContainsFunc(deleted, isSummary) {
 		return len(deleted), err
 	}
-	summarized, err := expireListed(ctx, storage, now, window)
+	summarized, err := expireListed(ctx, storage, k, now, window)
 	return len(deleted) + len(summarized), err
 }
 
-func expireListed(ctx context.Context, storage store.Store, now time.Time, window time.Duration) ([]string, error) {
+func expireListed(
+	ctx context.Context, storage store.Store, k KeyChecks, now time.Time, window time.Duration,
+) ([]string, error) {
 	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return nil, err
 	}
-	if idx, err = idx.CheckCopies(ctx, storage); err != nil {
+	if idx, err = idx.CheckCopies(ctx, storage, k); err != nil {
 		return nil, err
 	}
 	proofs, err := idx.readProofs(ctx, storage)

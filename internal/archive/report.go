@@ -33,9 +33,9 @@ type Taken struct {
 const maxProblem = 1200
 
 // Report builds the report for the copy. The argument failed is an error that occurred after the copy was stored.
-func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (report.Made, error) {
+func (t Taken) Report(ctx context.Context, storage store.Store, keys KeyChecks, failed error) (report.Made, error) {
 	storage = store.Within(storage, t.Lineage.ID)
-	survey, err := Survey(ctx, storage, report.State{})
+	survey, err := keys.surveyLineage(ctx, storage, report.State{})
 	if err != nil {
 		return report.Made{}, err
 	}
@@ -55,11 +55,15 @@ func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (r
 
 // Survey reports the contents of a lineage. It checks for everything that an archiver knows it has stored, if any.
 func Survey(ctx context.Context, storage store.Store, stored report.State) (report.Report, error) {
+	return KeyChecks{}.surveyLineage(ctx, storage, stored)
+}
+
+func (k KeyChecks) surveyLineage(ctx context.Context, storage store.Store, stored report.State) (report.Report, error) {
 	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return report.Report{}, err
 	}
-	return indexedLineage{LineageIndex: idx, storage: storage}.buildReport(ctx, KeyChecks{}, stored)
+	return indexedLineage{LineageIndex: idx, storage: storage}.buildReport(ctx, k, stored)
 }
 
 // Surveyor surveys a folder repeatedly, with one listing each time unless a copy or a gap has appeared.

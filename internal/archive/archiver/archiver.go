@@ -52,6 +52,8 @@ type Options struct {
 	Store   store.Store
 	// KeyVersion returns a number that grows whenever the store's encryption keys change. It may be nil.
 	KeyVersion func() int
+	// KeyChecks are shared with the other steps of a snapshot's run. They are nil for an archiver, which outlives keys.
+	KeyChecks archive.FolderKeyChecks
 	// Work is a directory for data that is not uploaded yet, and for a full copy while it is being taken.
 	Work string
 	// Interval is the time that one segment spans. It is the most that is lost if the whole cluster is destroyed.
@@ -225,7 +227,8 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	if idx, err = idx.WithoutDamaged().CheckCopies(ctx, storage); err != nil {
+	keys := a.KeyChecks.Of(a.lineage.ID)
+	if idx, err = idx.WithoutDamaged().CheckCopies(ctx, storage, keys); err != nil {
 		return err
 	}
 	a.avoided = idx.Marked
@@ -245,14 +248,17 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 		}
 	}
 	if a.lastSegment.Last > 0 {
-		if err := archive.ReadSegment(ctx, storage, a.lastSegment, archive.Visitor{Revision: func(r archive.Revision) error {
+		err := archive.ReadSegment(ctx, storage, a.lastSegment, archive.Visitor{Revision: func(r archive.Revision) error {
 			a.last = r
 			return nil
-		}}); errors.Is(err, archive.ErrNoKey) {
+		}})
+		locked := errors.Is(err, archive.ErrNoKey)
+		if locked {
 			a.due = dueToKey // nothing proves that the log continues the same lineage
 		} else if err != nil {
 			return err
 		}
+		keys[a.lastSegment.Name()] = locked
 	}
 	if since := idx.Head; idx.HeadRevision == a.last.Number && since.After(a.last.Time) {
 		a.last.Time = since

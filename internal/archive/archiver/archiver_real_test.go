@@ -284,7 +284,7 @@ func TestAdvance_VerifiedByMemberHash(t *testing.T) {
 				}
 				last := hashStored(t, c, a, storage, compacted)
 				lineage, _ := indexOf(t, storage)
-				p, err := archive.BuildNextCopy(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil, false)
+				p, err := archive.BuildNextCopy(t.Context(), store.Within(storage, lineage.ID), archive.KeyChecks{}, t.TempDir(), nil, false)
 				if err != nil || !p.Hash || p.Revision >= last {
 					t.Fatalf("got copy %+v (%v), want it verified by a hash", p, err)
 				}

@@ -120,7 +120,7 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	reaches(t, a, last)
 	lineage, index := indexOf(t, storage)
 	cut(t, filepath.Join(dir, lineage.ID, index.Fulls[0].Name()))
-	if _, err := archive.BuildNextCopy(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, scope.EtcdMinor()), false); err == nil {
+	if _, err := archive.BuildNextCopy(t.Context(), store.Within(storage, lineage.ID), archive.KeyChecks{}, t.TempDir(), restoreTest(t, scope.EtcdMinor()), false); err == nil {
 		t.Error("the damage was not noticed")
 	}
 	becomesWhole(t, a, storage)

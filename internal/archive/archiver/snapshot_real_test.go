@@ -148,7 +148,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	end()
 	taken(t, c, minor, storage, false)
 	later := time.Now().Add(100 * time.Hour)
-	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
+	if _, err := archive.Expire(t.Context(), inside, archive.KeyChecks{}, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	if _, index := indexOf(t, storage); len(index.Fulls) != 2 || len(index.Segments) > 1 {
@@ -190,7 +190,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 			t.Errorf("after Release of a point %s, the points are %v", tt.what, got)
 		}
 	}
-	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
+	if _, err := archive.Expire(t.Context(), inside, archive.KeyChecks{}, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	if _, index := indexOf(t, storage); slices.ContainsFunc(index.Fulls, func(f archive.Full) bool { return f.Name() == point.Full.Name() }) {
@@ -238,14 +238,14 @@ func TestAdvance_IdleCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	inside := store.Within(storage, got.Lineage.ID)
-	p, err := archive.BuildNextCopy(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false)
+	p, err := archive.BuildNextCopy(t.Context(), inside, archive.KeyChecks{}, t.TempDir(), restoreTest(t, minor), false)
 	if err != nil || p.Full != got.Full.Name() || p.Revision != last || !strings.HasPrefix(p.Etcd, minor) {
 		t.Errorf("got proof %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)
 	}
-	if _, err := archive.BuildNextCopy(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false); !errors.Is(err, archive.ErrNothingNew) {
+	if _, err := archive.BuildNextCopy(t.Context(), inside, archive.KeyChecks{}, t.TempDir(), restoreTest(t, minor), false); !errors.Is(err, archive.ErrNothingNew) {
 		t.Errorf("second Advance: got error %v, want ErrNothingNew", err)
 	}
-	if again, err := archive.BuildNextCopy(t.Context(), inside, t.TempDir(), restoreTest(t, minor), true); err != nil || !again.At.After(p.At) {
+	if again, err := archive.BuildNextCopy(t.Context(), inside, archive.KeyChecks{}, t.TempDir(), restoreTest(t, minor), true); err != nil || !again.At.After(p.At) {
 		t.Errorf("a repeated test gives the proof %+v (%v), want a newer one", again, err)
 	}
 }
