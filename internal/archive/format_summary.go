@@ -53,7 +53,11 @@ func Summarize(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	names := append([]string{deniedName}, idx.headSummaries()...)
+	var names []string
+	if !idx.deniesDeletes { // a store with locks may refuse a name that exists
+		names = append(names, deniedName)
+	}
+	names = append(names, idx.headSummaries()...)
 	for _, s := range idx.WithoutDamaged().segmentSummaries() {
 		names = append(names, deniedDir+s.Name())
 	}
@@ -88,7 +92,7 @@ func (idx LineageIndex) deleteSummaries(ctx context.Context, storage store.Store
 // headSummaries returns an object name for each run of heads that retention would delete.
 func (idx LineageIndex) headSummaries() (names []string) {
 	idx.heads = slices.DeleteFunc(slices.Clone(idx.heads), isSummary)
-	outdated := sets.New(idx.outdatedMarks(0)...)
+	outdated := sets.New(idx.outdatedHeads(0)...)
 	from := ""
 	for _, head := range idx.heads {
 		if outdated.Has(head) {

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/clock"
-	"github.com/quorate/quorate/internal/archive/logname"
-	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
@@ -77,109 +75,6 @@ func unusualPauses(tests []time.Time, now time.Time, window time.Duration) (tota
 		}
 	}
 	return total
-}
-
-// Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number. It
-// stops with store.ErrKept at the first one that the store keeps.
-func Expire(ctx context.Context, storage store.Store, k KeyChecks, now time.Time, window time.Duration) (int, error) {
-	deleted, err := expireListed(ctx, storage, k, now, window)
-	if !slices.ContainsFunc(deleted, isSummary) {
-		return len(deleted), err
-	}
-	summarized, err := expireListed(ctx, storage, k, now, window)
-	return len(deleted) + len(summarized), err
-}
-
-func expireListed(
-	ctx context.Context, storage store.Store, k KeyChecks, now time.Time, window time.Duration,
-) ([]string, error) {
-	idx, err := ReadIndex(ctx, storage)
-	if err != nil {
-		return nil, err
-	}
-	if idx, err = idx.CheckCopies(ctx, storage, k); err != nil {
-		return nil, err
-	}
-	proofs, err := idx.readProofs(ctx, storage)
-	if err != nil {
-		return nil, err
-	}
-	names := idx.expiredObjects(proofs, now.Add(-window), now)
-	for i, name := range names {
-		if isSummary(name) {
-			name = deniedDir + name
-		}
-		if err := storage.Delete(ctx, name); err != nil {
-			return names[:i], err
-		}
-	}
-	return names, nil
-}
-
-// expiredObjects returns the objects that are not needed to restore any time since begin, in the order in which they
-// can be deleted. The state at begin is rebuilt from the newest full copy before it. Invariant: that copy is proven, so
-// that nothing is deleted before what replaces it is known to work. Copies with a name stay.
-func (idx LineageIndex) expiredObjects(proofs []report.Proof, begin, now time.Time) []string {
-	kept := idx.retainedCopies()
-	first := idx.firstNeeded(proofs, begin, now)
-	var names []string
-	for _, f := range idx.Fulls {
-		if f.Revision < first.Revision && !slices.Contains(kept, f.Name()) {
-			names = append(names, f.descriptionName(), f.Name()) // without a description it is not recognized as a copy
-		}
-	}
-	for _, s := range idx.Segments {
-		if s.Last <= first.Revision {
-			names = append(names, s.Name())
-		}
-	}
-	for _, p := range proofs {
-		copyExpires := p.Revision < first.Revision && !slices.Contains(kept, p.Full)
-		if copyExpires || isOutdated(p, proofs, begin, now) {
-			names = append(names, proofName(p))
-		}
-	}
-	for i, m := range idx.Moments {
-		later := idx.Moments[i+1:]
-		repeatedBeforeWindow := len(later) > 0 && later[0].Revision == m.Revision && later[0].Time.Before(begin)
-		if m.Revision < first.Revision || repeatedBeforeWindow {
-			names = append(names, logname.Mark(momentDir, m.Revision, m.Time))
-		}
-	}
-	for _, name := range idx.Marked {
-		if slices.Contains(names, name) {
-			names = append(names, damagedDir+name)
-		}
-	}
-	return append(names, idx.outdatedMarks(first.Revision)...)
-}
-
-// isOutdated reports whether a proof has a wrong date, or the same copy passed another test by a time.
-// Invariant: no proof from the future stays. If the clock jumped there again, it would look like a regular test.
-func isOutdated(p report.Proof, proofs []report.Proof, by, now time.Time) bool {
-	return isFuture(p.At, now) || slices.ContainsFunc(proofs, func(later report.Proof) bool {
-		return later.Full == p.Full && later.At.After(p.At) && !later.At.After(by)
-	})
-}
-
-// outdatedMarks are all heads and marks of archivers except the newest of each. The head before a gap stays too, from
-// the first revision on, because nothing else shows how long its revision was the newest.
-func (idx LineageIndex) outdatedMarks(first int64) (names []string) {
-	logged := idx.loggedSpans()
-	for i, name := range idx.heads[:max(0, len(idx.heads)-1)] {
-		revision, _, isHead := logname.ParseMark(logname.HeadDir, name)
-		next, _, _ := logname.ParseMark(logname.HeadDir, idx.heads[i+1])
-		continues := func(s query.Span) bool { return s.First <= revision+1 && revision+1 <= s.Last }
-		lastOfRevision := isHead && revision != next
-		precedesGap := lastOfRevision && revision >= first && !slices.ContainsFunc(logged, continues)
-		if !precedesGap {
-			names = append(names, name)
-		}
-	}
-	for _, w := range idx.writers[:max(0, len(idx.writers)-1)] {
-		names = append(names, w.objectName())
-	}
-	return names
 }
 
 // retainedCopies returns the names of the copies that named backups exempt from retention.
