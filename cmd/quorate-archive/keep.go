@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -62,26 +63,33 @@ func (k *keeper) keep(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	var failed, locked []error
+	var failed, excused []error
 	tested := k.tested
 	for _, l := range lineages {
-		if err := k.lineage(ctx, store.Within(storage, l.ID), l); errors.Is(err, archive.ErrNoKey) {
+		err := k.keepLineage(ctx, store.Within(storage, l.ID), l)
+		switch {
+		case err == nil:
+			tested = tested || l.Current
+		case l.Superseded:
+			fmt.Fprintf(k.log, "superseded lineage %s: %v\n", l.ID, err)
+			excused = append(excused, err)
+		case errors.Is(err, archive.ErrNoKey):
 			fmt.Fprintf(k.log, "lineage %s: %v\n", l.ID, err)
-			locked = append(locked, err)
-		} else if err != nil {
+			excused = append(excused, err)
+		default:
 			failed = append(failed, fmt.Errorf("lineage %s: %w", l.ID, err))
-		} else if l.Current {
-			tested = true
 		}
 	}
-	// A lineage whose key is lost must not fail every later run, but a run that tested no current one has not passed.
-	if len(locked) > 0 && len(failed) == 0 && !tested {
-		return locked[0]
+	// Nothing repairs a superseded lineage, or one whose key is lost, so it must not fail every later run. But a run
+	// that tested no current lineage has not passed.
+	if len(excused) > 0 && len(failed) == 0 && !tested {
+		locked := slices.IndexFunc(excused, func(err error) bool { return errors.Is(err, archive.ErrNoKey) })
+		return excused[max(locked, 0)]
 	}
 	return errors.Join(failed...)
 }
 
-func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upkeep) error {
+func (k *keeper) keepLineage(ctx context.Context, storage store.Store, u archive.Upkeep) error {
 	merged, err := archive.MergeSegments(ctx, storage, clock.Now(ctx).Add(-time.Hour))
 	denied := errors.Is(err, store.ErrKept)
 	if err != nil && !denied {
@@ -92,7 +100,9 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upk
 	if errors.Is(untested, archive.ErrNothingNew) {
 		untested = nil
 	}
-	if untested != nil && !errors.Is(untested, archive.ErrNoKey) {
+	// Retention relies only on earlier proofs. It waits for a test that can pass again, but not for one that never will.
+	lasting := u.Superseded || errors.Is(untested, archive.ErrNoKey)
+	if untested != nil && !lasting {
 		return untested
 	}
 	if k.owner != "" {

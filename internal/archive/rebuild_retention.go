@@ -16,6 +16,8 @@ type Upkeep struct {
 	Lineage
 	// Current means that it may be the running cluster's, so that its newest copy is tested in each run.
 	Current bool
+	// Superseded means that no restore of the newest state can choose it. A rival that has stopped is neither.
+	Superseded bool
 	// Window is how far back it must stay restorable.
 	Window time.Duration
 }
@@ -37,15 +39,19 @@ func PlanUpkeep(ctx context.Context, storage store.Store, window time.Duration) 
 		}
 	}
 	window += unusualPauses(tests, clock.Now(ctx), window)
-	inUse := findCandidates(all)
+	candidates := findCandidates(all)
 	stopped := func(l indexedLineage) bool { return !clock.Now(ctx).Before(l.activeUntil()) }
-	if active := slices.DeleteFunc(slices.Clone(inUse), stopped); len(active) > 0 {
-		inUse = active // no archiver would repair the others
+	inUse := slices.DeleteFunc(slices.Clone(candidates), stopped) // no archiver would repair the others
+	if len(inUse) == 0 {
+		inUse = candidates
 	}
 	var plan []Upkeep
 	for _, l := range all {
-		current := slices.ContainsFunc(inUse, func(c indexedLineage) bool { return c.ID == l.ID })
-		plan = append(plan, Upkeep{Lineage: l.Lineage, Current: current, Window: window})
+		same := func(c indexedLineage) bool { return c.ID == l.ID }
+		plan = append(plan, Upkeep{
+			Lineage: l.Lineage, Window: window,
+			Current: slices.ContainsFunc(inUse, same), Superseded: !slices.ContainsFunc(candidates, same),
+		})
 	}
 	return plan, nil
 }
