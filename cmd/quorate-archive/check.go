@@ -48,10 +48,18 @@ func checkTarget(ctx context.Context, storage store.Store, target archive.Target
 		case !archive.IsRefusal(err):
 			return contents.Check{}, err
 		case unavailable == nil, unavailable.After != nil, clock.Now(ctx).Sub(target.Time) > uploadDelay:
-			return contents.Check{Refusal: err.Error()}, nil
+			return describeRefusal(err), nil
 		}
 		if !etcd.Sleep(ctx, checkAgain) {
 			return contents.Check{}, ctx.Err()
 		}
 	}
+}
+
+func describeRefusal(err error) contents.Check {
+	refused := contents.Check{Refusal: err.Error()}
+	if ambiguous, is := errors.AsType[*archive.AmbiguousName](err); is {
+		refused.Namesakes = ambiguous.Namesakes
+	}
+	return refused
 }

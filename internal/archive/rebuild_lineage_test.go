@@ -78,3 +78,26 @@ func TestTargetStale_EarlierRelease(t *testing.T) {
 		t.Error("the restore is refused despite the consent")
 	}
 }
+
+func TestChoose_AmbiguousBackupName(t *testing.T) {
+	t.Parallel()
+	all := folderOf(t, "bootstrap", "bootstrap", "bootstrap")
+	all[0].Backups = []NamedBackup{{Name: "daily", Revision: 90, Time: day(1)}, {Name: "once", Revision: 100, Time: day(1)}}
+	all[2].Backups = []NamedBackup{{Name: "daily", Revision: 2, Time: day(3)}, {Name: "daily", Revision: 7, Time: day(4)}}
+	for cluster, how := range map[uint64]string{0: "restore with --backup=daily --lineage=", 7: "set spec.restore.to.lineage to "} {
+		_, err := chooseLineage(all, Target{Name: "daily", Cluster: cluster})
+		for _, want := range []string{
+			"2026-01-01T00:00:00Z at revision 90 (lineage: the original data, archived since 2026-01-01T00:00:00Z), " + how + "1;",
+			"2026-01-04T00:00:00Z at revision 7 (lineage: started EMPTY at 2026-01-03T00:00:00Z, without the earlier data), " + how + "3",
+		} {
+			if !IsRefusal(err) || !strings.Contains(err.Error(), want) {
+				t.Errorf("the error is %v, want a refusal with %q", err, want)
+			}
+		}
+	}
+	for target, want := range map[Target]string{{Name: "once"}: "1", {Name: "daily", Lineage: "3"}: "3"} {
+		if l, err := chooseLineage(all, target); err != nil || l.ID != want {
+			t.Errorf("%+v chooses %q, %v", target, l.ID, err)
+		}
+	}
+}

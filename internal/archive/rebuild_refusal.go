@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -51,11 +52,49 @@ func describeLineages(some, all []indexedLineage) string {
 
 // refuseAmbiguous is the refusal of a target that matches several lineages.
 func (t Target) refuseAmbiguous(could, all []indexedLineage) error {
+	if t.Name != "" {
+		return t.refuseAmbiguousName(could, all)
+	}
 	how := "with --lineage"
 	if t.Cluster != 0 {
 		how = "in spec.restore.to.lineage (in place of ifEmpty, if that is set)"
 	}
 	return Refuse(fmt.Errorf("several lineages match, so choose one %s: %s", how, describeLineages(could, all)))
+}
+
+// AmbiguousName is the error for a backup name that several lineages have. The newest need not be the wanted one: after
+// a disaster, Git creates the EtcdBackup again, which may then back up an empty cluster.
+type AmbiguousName struct {
+	Namesakes []contents.Namesake
+	target    Target
+}
+
+func (a *AmbiguousName) Error() string {
+	var choices []string
+	for _, n := range a.Namesakes {
+		how := fmt.Sprintf("restore with --backup=%s --lineage=%s", a.target.Name, n.Lineage)
+		if a.target.Cluster != 0 {
+			how = "set spec.restore.to.lineage to " + n.Lineage
+		}
+		choices = append(choices, fmt.Sprintf("for %s, %s", n.Description, how))
+	}
+	return fmt.Sprintf("several lineages have a backup named %s: %s", a.target.Name, joinAbridged(choices, "; "))
+}
+
+func (t Target) refuseAmbiguousName(could, all []indexedLineage) error {
+	refused := &AmbiguousName{target: t}
+	for _, l := range could {
+		backup := "the one whose date is unreadable"
+		for _, n := range l.Backups { // a restore takes the last
+			if n.Name == t.Name {
+				backup = fmt.Sprintf("the one of %s at revision %d", timeText(n.Time), n.Revision)
+			}
+		}
+		refused.Namesakes = append(refused.Namesakes, contents.Namesake{
+			Lineage: l.ID, Description: fmt.Sprintf("%s (lineage: %s)", backup, l.describeOrigin(all)),
+		})
+	}
+	return Refuse(refused)
 }
 
 // requestKey identifies a one-time restore within its lineage. It is "" for the newest state, which is never stale. It

@@ -31,6 +31,8 @@ type restoreOptions struct {
 	noCheck bool
 	image   string
 	timeout time.Duration
+	// command is what the user typed.
+	command string
 }
 
 // NewRestoreCommand returns the restore command.
@@ -52,6 +54,7 @@ func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 			if err := o.checkGiven(cmd.Flags().Changed); err != nil {
 				return err
 			}
+			o.command = o.formatCommand(args[0], cmd.Flags())
 			if o.inPlace {
 				return restoreInPlace(cmd.Context(), p, o, args[0])
 			}

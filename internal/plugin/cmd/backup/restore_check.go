@@ -77,7 +77,7 @@ func checkRestore(
 	found, err := findTarget(ctx, p, o, archive, to)
 	switch {
 	case err == nil && found.Refusal != "":
-		return fmt.Errorf("nothing was created: %s", view.Clean(found.Refusal))
+		return fmt.Errorf("nothing was created: %w", o.explainRefusal(found))
 	case err == nil:
 		fmt.Fprintf(p.Err, "The archive can restore %s.\n", view.Clean(found.State))
 		return nil

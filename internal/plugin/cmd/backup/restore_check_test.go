@@ -160,3 +160,21 @@ func TestRestore_CopyTakesNoCertificateOfTheOriginal(t *testing.T) {
 		t.Errorf("the copy has %+v; said: %s", c.Spec.TLS, said)
 	}
 }
+
+func TestRestore_AmbiguousNameGivesEachCommand(t *testing.T) {
+	p, n, _ := emptied(t, `{"refusal": "several", "namesakes": [{"lineage": "a", "description": "the one of Monday"}, `+
+		`{"lineage": "b", "description": "the one of Friday"}]}`, archiveSince2026())
+	n.ends = new(int32)
+	cmd := NewRestoreCommand(p)
+	cmd.Flags().String("context", "", "")
+	cmd.Flags().String("token", "", "")
+	cmd.SetArgs([]string{"copy", "--archive=demo", "--backup=daily", "--context=my site", "--token=secret", "--leased-keys=drop", "--yes"})
+	cmd.SilenceUsage, cmd.SilenceErrors = true, true
+	err := cmd.ExecuteContext(t.Context())
+	const command = "kubectl quorate restore copy --archive=demo --backup=daily --context='my site' --leased-keys=drop --lineage="
+	for _, want := range []string{"the one of Monday:\n  " + command + "a\n", "the one of Friday:\n  " + command + "b"} {
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("the error is %v, want %q", err, want)
+		}
+	}
+}

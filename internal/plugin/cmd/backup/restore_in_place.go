@@ -117,7 +117,7 @@ func findRollback(
 	case err != nil:
 		return undo.Target{}, fmt.Errorf("%w\nTo restore without checking the archive, add --no-check", err)
 	case found.Refusal != "":
-		return undo.Target{}, errors.New(view.Clean(found.Refusal))
+		return undo.Target{}, o.explainRefusal(found)
 	}
 	fmt.Fprintf(p.Err, "The archive can restore %s.\n", view.Clean(found.State))
 	return undo.Target{Revision: found.Revision, Lineage: found.Lineage}, nil
