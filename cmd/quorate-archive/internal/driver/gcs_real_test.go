@@ -3,11 +3,18 @@
 package driver
 
 import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -75,7 +82,34 @@ func TestGCS_ErrorsAreExplained(t *testing.T) {
 
 func TestGCS_Faults(t *testing.T) {
 	d := googleServer(t)
-	survivesFaults(t, *d.Endpoint, storetest.GCSAnswers, func(endpoint string) v1alpha1.ArchiveDestination {
+	survivesFaults(t, ignoreRepeatedChunks(t, *d.Endpoint), storetest.GCSAnswers, func(endpoint string) v1alpha1.ArchiveDestination {
 		return v1alpha1.ArchiveDestination{GCS: &v1alpha1.GCSDestination{Bucket: d.Bucket, Endpoint: &endpoint}}
 	})
+}
+
+// ignoreRepeatedChunks adds what fake-gcs-server lacks: it appends a chunk wherever its offset is. Google ignores bytes
+// that it already has (cloud.google.com/storage/docs/performing-resumable-uploads#resume-upload), and its own client
+// relies on that. Only a chunk with the same range and content as an earlier one is ignored here.
+func ignoreRepeatedChunks(t *testing.T, server string) string {
+	target, err := url.Parse(server)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var persisted sync.Map
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if span := r.Header.Get("Content-Range"); strings.HasSuffix(span, "/*") { // more chunks follow
+			content, err := io.ReadAll(r.Body)
+			if err != nil {
+				panic(http.ErrAbortHandler)
+			}
+			if _, repeated := persisted.LoadOrStore(fmt.Sprint(r.URL, span, sha256.Sum256(content)), true); repeated {
+				w.Header().Set("X-Http-Status-Code-Override", "308")
+				return
+			}
+			r.Body = io.NopCloser(bytes.NewReader(content))
+		}
+		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+	}))
+	t.Cleanup(front.Close)
+	return front.URL
 }

@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 )
@@ -89,8 +88,9 @@ func startProxy(t *testing.T, server string) *proxy {
 	p := &proxy{attempts: map[string]int{}}
 	reverse := httputil.NewSingleHostReverseProxy(target) // it keeps the Host header, which is signed
 	reverse.ModifyResponse = func(r *http.Response) error {
-		if session := r.Header.Get("Location"); session != "" { // of an upload to GCS
-			r.Header.Set("Location", strings.Replace(session, server, "http://"+r.Request.Host, 1))
+		if session, err := r.Location(); err == nil { // of an upload to GCS, which must continue through the proxy
+			session.Host = r.Request.Host
+			r.Header.Set("Location", session.String())
 		}
 		return nil
 	}
