@@ -44,7 +44,8 @@ func checkTarget(ctx context.Context, storage store.Store, target archive.Target
 		unavailable, _ := errors.AsType[*archive.Unavailable](err)
 		switch {
 		case err == nil:
-			return contents.Check{State: point.String(), Lineage: point.Lineage.ID, Revision: point.Path.Revision}, nil
+			state := describeState(point, storage)
+			return contents.Check{State: state, Lineage: point.Lineage.ID, Revision: point.Path.Revision}, nil
 		case !archive.IsRefusal(err):
 			return contents.Check{}, err
 		case unavailable == nil, unavailable.After != nil, clock.Now(ctx).Sub(target.Time) > uploadDelay:

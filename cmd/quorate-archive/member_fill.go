@@ -48,9 +48,9 @@ func (o *fillOptions) fill(ctx context.Context, at place, near, work string, quo
 }
 
 func (o *fillOptions) fillFrom(
-	ctx context.Context, storage store.Store, near, work string, quota int64,
+	ctx context.Context, opened store.Store, near, work string, quota int64,
 ) (salvage.Data, error) {
-	storage = archive.CacheDescriptions(progressing{storage})
+	storage := archive.CacheDescriptions(progressing{opened})
 	if o.startIfEmpty {
 		if err := awaitQuiet(ctx, storage, work); err != nil {
 			return salvage.Data{}, err
@@ -67,8 +67,9 @@ func (o *fillOptions) fillFrom(
 		}
 		data.Database = filepath.Join(near, "new.db")
 		data.Origin = point.Origin(o.target, began)
-		data.State = point.String()
 		built, err := archive.BuildDatabase(ctx, storage, point, near, data.Database)
+		warnOfPlainObjects(os.Stderr, opened)
+		data.State = describeState(point, opened)
 		data.Digest = built.Digest
 		data.Bump = point.Highest - point.Path.Revision + salvage.RevisionBump
 		return data, err

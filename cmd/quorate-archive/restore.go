@@ -31,6 +31,7 @@ func restore(ctx context.Context, fs *commandLine) error {
 	if err != nil {
 		return err
 	}
+	warnOfPlainObjects(os.Stderr, storage)
 	fmt.Printf("%s has the %d keys of %s. Continue with etcdutl snapshot restore from etcd %s or newer\n",
 		*out, built.Keys, point, point.Path.Full.Etcd)
 	return nil

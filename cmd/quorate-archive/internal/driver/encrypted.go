@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync/atomic"
 
 	"filippo.io/age"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/report"
@@ -22,11 +24,13 @@ const ageMagic = "age-encryption.org/"
 type encrypted struct {
 	store.Store
 	identities *current[[]age.Identity]
+	// plain is the name of the first copy or segment that was read, and turned out not to be encrypted.
+	plain *atomic.Pointer[string]
 }
 
 // Encrypt encrypts a store with the age identities in a file, which is read again when it changes.
 func Encrypt(storage store.Store, path string) (store.Store, error) {
-	e := encrypted{Store: storage, identities: &current[[]age.Identity]{
+	e := encrypted{Store: storage, plain: &atomic.Pointer[string]{}, identities: &current[[]age.Identity]{
 		read: func() (map[string]string, error) {
 			content, err := ReadFile(path)
 			if err != nil {
@@ -118,6 +122,7 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 	content := bufio.NewReader(&d.stored)
 	if begin, _ := content.Peek(4); archive.IsCompressed(begin) { // the next read returns the error
 		d.content = content // the archive began without encryption
+		e.plain.CompareAndSwap(nil, &name)
 		return d, nil
 	}
 	d.content, err = age.Decrypt(content, identities...)
@@ -132,6 +137,15 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 		err = d.explain(err)
 	}
 	return nil, errors.Join(err, object.Close())
+}
+
+// FirstPlainObject returns a copy or a segment that was read without encryption although the store has an identity;
+// "" if there was none. Anyone who can write to the storage can have put it there.
+func FirstPlainObject(storage store.Store) string {
+	if e, is := storage.(encrypted); is {
+		return ptr.Deref(e.plain.Load(), "")
+	}
+	return ""
 }
 
 // KeyVersion returns the function for archiver.Options.KeyVersion.
