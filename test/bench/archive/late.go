@@ -10,7 +10,7 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -25,6 +25,8 @@ const (
 	requestTime   = 30 * time.Millisecond
 	segmentsOfDay = 8640
 	copiesOfMonth = 30
+	// requestRate is what Backblaze B2 allows a new account in a second.
+	requestRate = 500
 )
 
 // late restores a small database just before the daily restore test, when a whole day of segments is not merged. The
@@ -44,22 +46,79 @@ func late(ctx context.Context, b *bench) ([]line, error) {
 	if err != nil {
 		return nil, err
 	}
-	var requests atomic.Int64
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		requests.Add(1)
-		time.Sleep(requestTime)
-		bucket.ServeHTTP(w, r)
-	}))
+	return w.compareLimits(&slowStore{bucket: bucket}, revision+segmentsOfDay)
+}
+
+// compareLimits restores without a rate limit, and then with one.
+func (w *world) compareLimits(slow *slowStore, newest int64) ([]line, error) {
+	server := httptest.NewServer(slow)
 	defer server.Close()
-	took, err := w.timeRestores(server.URL, revision+segmentsOfDay)
+	programs := []string{w.programs.archive}
+	if w.programs.former != "" {
+		programs = append(programs, w.programs.former)
+	}
+	took, err := w.timeRestores(server.URL, newest, programs...)
 	if err != nil {
 		return nil, err
 	}
-	b.gate.LimitTime("restore before the daily merge, s", took.Seconds(), 10)
-	return []line{{
+	requests := slow.limitRate(requestRate) / (w.rounds * len(programs))
+	w.gate.LimitTime("restore before the daily merge, s", took[0].Seconds(), 10)
+	free := line{
 		fmt.Sprintf("restore of a small database and %d segments, at %s for each request", segmentsOfDay, requestTime),
-		fmt.Sprintf("%.1f s", took.Seconds()), fmt.Sprintf("%d requests", requests.Load()/int64(b.rounds)),
+		fmt.Sprintf("%.1f s", took[0].Seconds()), fmt.Sprintf("%d requests", requests),
+	}
+	if len(took) > 1 {
+		free.figure += fmt.Sprintf(", %.2f times as long", took[0].Seconds()/took[1].Seconds())
+		free.beside += fmt.Sprintf(". %.1f s: the former release", took[1].Seconds())
+	}
+	if took, err = w.timeRestores(server.URL, newest, w.programs.archive); err != nil {
+		return nil, err
+	}
+	allowed := float64(requests) / requestRate
+	ratio := took[0].Seconds() / allowed
+	w.gate.LimitTime("restore under a rate limit, times what the limit allows", ratio, 2)
+	return []line{free, {
+		fmt.Sprintf("the same at %d requests a second", requestRate),
+		fmt.Sprintf("%.1f s, %.2f times as long", took[0].Seconds(), ratio),
+		fmt.Sprintf("%.1f s: what the limit allows", allowed),
 	}}, nil
+}
+
+// slowStore delays each request. With a rate, it throttles those above it in any second, and sends no Retry-After.
+type slowStore struct {
+	bucket http.Handler
+
+	mu     sync.Mutex
+	rate   int
+	served []time.Time
+}
+
+// limitRate sets the requests a second, and returns how many were served until now.
+func (s *slowStore) limitRate(rate int) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.rate = rate
+	return len(s.served)
+}
+
+func (s *slowStore) admitRequest() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	full := s.rate > 0 && len(s.served) >= s.rate && time.Since(s.served[len(s.served)-s.rate]) < time.Second
+	if !full {
+		s.served = append(s.served, time.Now())
+	}
+	return !full
+}
+
+func (s *slowStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	admitted := s.admitRequest()
+	time.Sleep(requestTime)
+	if admitted {
+		s.bucket.ServeHTTP(w, r)
+	} else {
+		storetest.S3Answers.Throttled.ServeHTTP(w, r)
+	}
 }
 
 // uploads puts objects straight into the model. Nothing reads from it.
@@ -104,19 +163,25 @@ func storeSegment(ctx context.Context, lineage store.Store, revision int64) erro
 	return errors.Join(invalid, unwritten, err, lineage.Create(ctx, s.Name(), bytes.NewReader(content)))
 }
 
-// timeRestores returns the median time that it takes to restore the newest revision from an endpoint.
-func (w *world) timeRestores(endpoint string, newest int64) (time.Duration, error) {
-	var took []time.Duration
+// timeRestores returns the median time in which each program restores the newest revision. They take turns.
+func (w *world) timeRestores(endpoint string, newest int64, programs ...string) (medians []time.Duration, _ error) {
+	took := make([][]time.Duration, len(programs))
 	for range w.rounds {
-		began := time.Now()
-		revision, _, err := w.restoreTo(filepath.Join(w.dir, "late.db"),
-			strings.Replace(storeArgument, "http://"+s3Address, endpoint, 1))
-		if err != nil {
-			return 0, err
-		}
-		if took = append(took, time.Since(began)); revision != newest {
-			return 0, fmt.Errorf("revision %d was restored, want %d", revision, newest)
+		for i, program := range programs {
+			began := time.Now()
+			revision, _, err := w.restoreWith(program, filepath.Join(w.dir, "late.db"),
+				strings.Replace(storeArgument, "http://"+s3Address, endpoint, 1))
+			if err != nil {
+				return nil, err
+			}
+			took[i] = append(took[i], time.Since(began))
+			if revision != newest {
+				return nil, fmt.Errorf("revision %d was restored, want %d", revision, newest)
+			}
 		}
 	}
-	return percentile(took, 50), nil
+	for _, times := range took {
+		medians = append(medians, percentile(times, 50))
+	}
+	return medians, nil
 }
