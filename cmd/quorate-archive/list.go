@@ -89,14 +89,15 @@ func (p place) elsewhere(ctx context.Context) error {
 			folders[i] = strings.TrimPrefix(folder, prefix+"/") + " below the prefix " + prefix
 		}
 	}
+	const undelete = ". If it was deleted from a bucket with versioning, see kubectl quorate explain undelete"
 	there := "The store has " + strings.Join(folders, ", ")
 	switch {
 	case len(folders) == 0:
-		return nothingStored("there is no archive below this prefix of the store: check bucket and prefix")
+		return nothingStored("there is no archive below this prefix of the store: check bucket and prefix" + undelete)
 	case asked == "":
 		return nothingStored("--folder is missing. " + there)
 	default:
-		return nothingStored(fmt.Sprintf("there is no archive in the folder %s. %s", asked, there))
+		return nothingStored(fmt.Sprintf("there is no archive in the folder %s. %s", asked, there) + undelete)
 	}
 }
 

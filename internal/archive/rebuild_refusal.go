@@ -14,7 +14,8 @@ import (
 )
 
 // ErrEmpty means that the store responded, and that the folder holds no lineage at all.
-var ErrEmpty = Refuse(errors.New("there is no archive at this location"))
+var ErrEmpty = Refuse(errors.New("there is no archive at this location (if it was deleted from a bucket with " +
+	"versioning, see kubectl quorate explain undelete)"))
 
 // Refuse marks an error that retrying does not fix.
 func Refuse(err error) error { return &refusal{err} }
