@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -34,7 +35,11 @@ func TestSnapshot_OpensEachOlderObjectOnce(t *testing.T) {
 				opened[name]++
 			}
 		}
+		previous := fmt.Sprintf("/log/%016d-", w.etcd.revision()-1)
 		for name, count := range opened {
+			if strings.Contains(name, previous) {
+				count-- // it is also compared with the new copy, to detect a rollback
+			}
 			if count > 1 && (slices.Contains(older, name) || strings.HasSuffix(name, ".json")) {
 				w.fail("%s is opened %d times", name, count)
 			}

@@ -34,8 +34,6 @@ type expiry struct {
 	refusal error
 }
 
-// expireListed keeps the newest full copy before the window, from which the state at its start is rebuilt.
-// Invariant: that copy is proven, so that nothing is deleted before what replaces it is known to work.
 func (e *expiry) expireListed(ctx context.Context) error {
 	idx, err := ReadIndex(ctx, e.storage)
 	if err != nil {
@@ -48,6 +46,12 @@ func (e *expiry) expireListed(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return e.deleteExpired(ctx, idx, proofs)
+}
+
+// deleteExpired keeps the newest full copy before the window, from which the state at its start is rebuilt.
+// Invariant: that copy is proven, so that nothing is deleted before what replaces it is known to work.
+func (e *expiry) deleteExpired(ctx context.Context, idx LineageIndex, proofs []report.Proof) error {
 	first, err := e.deleteCopies(ctx, idx, idx.firstNeeded(proofs, e.begin, e.now).Revision)
 	if err != nil {
 		return err

@@ -13,6 +13,15 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
+// expiredObjects returns what retention deletes from a store without locks, in order.
+func (idx LineageIndex) expiredObjects(proofs []report.Proof, begin, now time.Time) []string {
+	e := &expiry{storage: memoryStore{}, begin: begin, now: now}
+	if err := e.deleteExpired(context.Background(), idx, proofs); err != nil {
+		panic(err) // this store never fails
+	}
+	return e.deleted
+}
+
 // lockingBucket refuses to delete or overwrite an object for some days after it was stored.
 type lockingBucket struct {
 	memoryStore

@@ -67,10 +67,10 @@ func TestLineageIndex_IdleMarksExpire(t *testing.T) {
 		proofs = append(proofs, report.Proof{Full: idx.Fulls[0].Name(), Revision: 7, At: day(n)})
 	}
 	want := []string{proofName(proofs[0]), logname.Mark(momentDir, 7, day(1))}
-	if got := append(idx.expiredProofs(proofs, 7, day(3), day(5)), idx.expiredMoments(7, day(3))...); !slices.Equal(got, want) {
+	if got := idx.expiredObjects(proofs, day(3), day(5)); !slices.Equal(got, want) {
 		t.Errorf("%v would be deleted, want %v", got, want)
 	}
-	if got := append(idx.expiredProofs(proofs, 0, day(0), day(3)), idx.expiredMoments(0, day(0))...); !slices.Equal(got, []string{proofName(proofs[2])}) {
+	if got := idx.expiredObjects(proofs, day(0), day(3)); !slices.Equal(got, []string{proofName(proofs[2])}) {
 		t.Errorf("%v would be deleted, want the proof from the future", got)
 	}
 }
@@ -98,7 +98,7 @@ func TestLineageIndex_UnreadableNameSparesEveryCopy(t *testing.T) {
 	proofs := []report.Proof{{Full: idx.Fulls[1].Name(), Revision: 9, At: day(2)}}
 	for object, expires := range map[string]bool{NamedBackup{Name: "before-upgrade", ID: "1"}.objectName(): false, "other": true} {
 		idx.Unreadable = []*Damaged{{Object: object}}
-		if got := namesOf(idx.expiredCopies(idx.firstNeeded(proofs, day(5), day(6)).Revision)); slices.Contains(got, idx.Fulls[0].Name()) != expires {
+		if got := idx.expiredObjects(proofs, day(5), day(6)); slices.Contains(got, idx.Fulls[0].Name()) != expires {
 			t.Errorf("while %s is unreadable, %v would be deleted", object, got)
 		}
 	}
