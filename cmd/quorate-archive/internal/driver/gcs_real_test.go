@@ -95,20 +95,25 @@ func ignoreRepeatedChunks(t *testing.T, server string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	emulator := httputil.NewSingleHostReverseProxy(target)
 	var persisted sync.Map
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if span := r.Header.Get("Content-Range"); strings.HasSuffix(span, "/*") { // more chunks follow
-			content, err := io.ReadAll(r.Body)
-			if err != nil {
-				panic(http.ErrAbortHandler)
-			}
-			if _, repeated := persisted.LoadOrStore(fmt.Sprint(r.URL, span, sha256.Sum256(content)), true); repeated {
-				w.Header().Set("X-Http-Status-Code-Override", "308")
-				return
-			}
-			r.Body = io.NopCloser(bytes.NewReader(content))
+		span := r.Header.Get("Content-Range")
+		if !strings.HasSuffix(span, "/*") { // no more chunks follow
+			emulator.ServeHTTP(w, r)
+			return
 		}
-		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+		content, err := io.ReadAll(r.Body)
+		if err != nil {
+			panic(http.ErrAbortHandler)
+		}
+		once, _ := persisted.LoadOrStore(fmt.Sprint(r.URL, span, sha256.Sum256(content)), new(sync.Once))
+		once.(*sync.Once).Do(func() {
+			whole := r.WithContext(t.Context()) // even if the client leaves
+			whole.Body = io.NopCloser(bytes.NewReader(content))
+			emulator.ServeHTTP(httptest.NewRecorder(), whole)
+		})
+		w.Header().Set("X-Http-Status-Code-Override", "308")
 	}))
 	t.Cleanup(front.Close)
 	return front.URL
