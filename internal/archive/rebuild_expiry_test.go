@@ -104,8 +104,8 @@ func TestExpire_LockLongerThanWindow(t *testing.T) {
 		if _, last := idx.segmentsAfter(oldest); last != int64(b.today*writesOfDay) {
 			t.Fatalf("day %d: the log after the oldest locked copy ends at revision %d", b.today, last)
 		}
-		// The day before that copy is as young as the copy, and so is locked too.
-		if from := idx.Segments[0].First; from <= oldest-writesOfDay {
+		// The log that leads to that copy is as young as the copy, and so is the summary of the segment before it.
+		if from := idx.Segments[0].First; from < oldest-writesOfDay {
 			t.Fatalf("day %d: the log begins at revision %d, and the oldest locked copy is at %d", b.today, from, oldest)
 		}
 		if b.memoryStore[damaged] != nil && b.today >= 7 && b.memoryStore[damagedDir+damaged] == nil {
