@@ -56,12 +56,20 @@ func Move(from, to string) error {
 	}
 	err := os.Rename(from, to)
 	if errors.Is(err, syscall.EXDEV) {
-		return errors.Join(copyFile(from, to, true), os.Remove(from))
+		return moveByCopy(from, to)
 	}
 	if err != nil {
 		return fmt.Errorf("move %s: %w", from, err)
 	}
 	return nil
+}
+
+// moveByCopy removes the source only once its copy is complete.
+func moveByCopy(from, to string) error {
+	if err := copyFile(from, to, true); err != nil {
+		return err
+	}
+	return os.Remove(from)
 }
 
 // copyFile flushes a file that is kept as it grows, so that the final sync waits only for the remainder.
