@@ -237,7 +237,8 @@ func ownedByOther(ctx context.Context, w *writer, err error, seen client.Object,
 // deletePod deletes exactly the Pod that was observed live, in the state in which it was observed.
 func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeletePod) error {
 	pod := &corev1.Pod{}
-	pod.Namespace, pod.Name, pod.UID = c.Object.Namespace, s.Name, s.UID
+	pod.Namespace, pod.Name = c.Object.Namespace, s.Name
+	pod.UID = s.UID
 	pod.ResourceVersion = podVersion(c, s.UID)
 	if s.Volume != "" {
 		err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
@@ -287,7 +288,8 @@ func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.Dele
 	for _, v := range candidates {
 		if v.UID == s.UID {
 			pvc := &corev1.PersistentVolumeClaim{}
-			pvc.Namespace, pvc.Name, pvc.UID = c.Object.Namespace, v.Name, v.UID
+			pvc.Namespace, pvc.Name = c.Object.Namespace, v.Name
+			pvc.UID = v.UID
 			pvc.ResourceVersion = v.ResourceVersion
 			return w.remove(ctx, pvc)
 		}

@@ -138,7 +138,8 @@ func createHelper(ctx context.Context, w *writer, pod *corev1.Pod) error {
 
 func deleteHelper(ctx context.Context, w *writer, _ *state.Cluster, s steps.DeleteHelper) error {
 	pod := &corev1.Pod{}
-	pod.Namespace, pod.Name, pod.UID = w.cluster.Namespace, s.Name, s.UID
+	pod.Namespace, pod.Name = w.cluster.Namespace, s.Name
+	pod.UID = s.UID
 	return w.remove(ctx, pod)
 }
 
@@ -217,7 +218,8 @@ func keepFormerVolumes(ctx context.Context, w *writer, c *state.Cluster, s steps
 
 func giveUpRestore(ctx context.Context, w *writer, c *state.Cluster, s steps.GiveUpRestore) error {
 	record := &corev1.ConfigMap{}
-	record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID
+	record.Namespace, record.Name = w.cluster.Namespace, s.Record
+	record.UID = s.UID
 	if r := c.Takeover(); r != nil && r.UID == s.UID {
 		record.ResourceVersion = r.ResourceVersion // the consent may have been recorded since
 	}

@@ -103,7 +103,8 @@ func needsMemberList(l state.Member) bool {
 func retireStep(c *state.Cluster, m state.Member) steps.Retire {
 	diverged := m.Volume != nil && (health.IsCorrupt(c, m) || m.HasStaleVoters())
 	evidence := diverged || (m.Volume != nil && health.ExitsRepeatedly(c, m))
-	if (m.Volume == nil && m.Pod == nil) || (m.Retiring() && (!evidence || m.Volume.Evidence)) {
+	recorded := m.Retiring() && (!evidence || m.Volume.Evidence)
+	if (m.Volume == nil && m.Pod == nil) || recorded {
 		return steps.Retire{}
 	}
 	r := steps.Retire{Name: m.Name, Volume: m.VolumeName(), Evidence: evidence, Diverged: diverged}
@@ -122,7 +123,8 @@ func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 		return nil
 	}
 	for _, m := range voters {
-		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || (m.Volume == nil && (m.Pod == nil || !c.Ephemeral())) {
+		hasStorage := m.Volume != nil || (m.Pod != nil && c.Ephemeral())
+		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || !hasStorage {
 			continue
 		}
 		r := steps.RecordSurge{Member: m.Name, Volume: m.VolumeName()}
@@ -172,6 +174,7 @@ func CancelUnwantedRemovals(w *planner.Planner, wanted uint64) {
 func stopsBeforeRemoval(c *state.Cluster, m state.Member) bool {
 	stopped := health.ProjectQuorum(c, quorum.Stop, m.ID)
 	removed := health.ProjectQuorum(c, quorum.Remove, m.ID)
-	return !m.Learner && c.VoterCount() > c.Replicas() && c.AllVotersHealthy() && m.Pod.Drains &&
-		remedy.SurvivesPodDeletion(c, m) && stopped.Allowed && stopped.FailureTolerance() >= removed.FailureTolerance()
+	healthySurplus := !m.Learner && c.VoterCount() > c.Replicas() && c.AllVotersHealthy()
+	costsNoTolerance := stopped.Allowed && stopped.FailureTolerance() >= removed.FailureTolerance()
+	return healthySurplus && m.Pod.Drains && remedy.SurvivesPodDeletion(c, m) && costsNoTolerance
 }

@@ -22,9 +22,12 @@ func InCrashLoop(c *state.Cluster, m state.Member) bool {
 // node is ready.
 func ExitsRepeatedly(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
-	if p == nil || p.Terminating || p.Ready || m.Health != state.Unhealthy || p.NotReadySince.IsZero() ||
-		p.Restarts < CrashLoopRestarts || p.LastExit == nil || (p.LastExit.Code != 1 && p.LastExit.Code != 2) ||
-		!peerRunsSameConfig(c, m) {
+	if p == nil || p.Terminating || p.LastExit == nil {
+		return false
+	}
+	down := !p.Ready && m.Health == state.Unhealthy && !p.NotReadySince.IsZero()
+	exitedByItself := p.LastExit.Code == 1 || p.LastExit.Code == 2
+	if !down || !exitedByItself || p.Restarts < CrashLoopRestarts || !peerRunsSameConfig(c, m) {
 		return false
 	}
 	n, exists := c.Nodes[p.Node]
@@ -37,9 +40,11 @@ func ExitsRepeatedly(c *state.Cluster, m state.Member) bool {
 // crashing member before they load the new bundle.
 func peerRunsSameConfig(c *state.Cluster, m state.Member) bool {
 	return slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
-		return other.ID != m.ID && other.Health == state.Healthy && other.Pod != nil &&
-			member.Compare(other.Pod.Applied, m.Pod.Applied).None() &&
-			(other.Pod.Trust == m.Pod.Trust || m.RecordedStarted() || ExitedOnBadData(*m.Pod))
+		if other.ID == m.ID || other.Health != state.Healthy || other.Pod == nil {
+			return false
+		}
+		bundleRuledOut := other.Pod.Trust == m.Pod.Trust || m.RecordedStarted() || ExitedOnBadData(*m.Pod)
+		return bundleRuledOut && member.Compare(other.Pod.Applied, m.Pod.Applied).None()
 	})
 }
 

@@ -98,8 +98,11 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 // because it may have acknowledged writes as a second leader.
 func mayReplaceStale(c *state.Cluster, m state.Member) bool {
 	leader := c.MemberByID(c.Etcd.Leader)
-	return leader != nil && !leader.HasStaleVoters() &&
-		(ReplacementRequested(c, m) || (leader.RaftVoters == state.VotersCurrent && !c.Ephemeral()))
+	if leader == nil || leader.HasStaleVoters() {
+		return false
+	}
+	safe := leader.RaftVoters == state.VotersCurrent && !c.Ephemeral()
+	return safe || ReplacementRequested(c, m)
 }
 
 // lossByCrashes is the loss of a member whose log shows that it crashes on its own data.

@@ -50,8 +50,11 @@ func HandleReboundVolumes(w *planner.Planner) {
 func stopRebound(w *planner.Planner) {
 	const why = "spec.recovery approves it, and its volume is kept"
 	for _, m := range w.Cluster.MembersWith(state.Member.Rebound) {
-		if m.Pod != nil && !m.Pod.Terminating && !quorumloss.VolumeBeingFilled(m) && m.Volume.WhyAtRisk() == "" &&
-			w.Cluster.OperatorImage != "" {
+		if m.Pod == nil || m.Pod.Terminating {
+			continue
+		}
+		dataStays := !quorumloss.VolumeBeingFilled(m) && m.Volume.WhyAtRisk() == ""
+		if dataStays && w.Cluster.OperatorImage != "" {
 			w.Propose(planner.Creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
 		}
 	}

@@ -179,7 +179,9 @@ func StartLearner(w *planner.Planner) {
 func updateMemberList(w *planner.Planner, l state.Member) {
 	const why = "the member list has changed"
 	var step steps.Step = steps.UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: launch.StartOptions(w.Cluster, l)}
-	if p := l.Pod; l.Volume != nil && !p.Running && !p.Terminating && p.LastExit != nil && !l.Probe.Answered {
+	p := l.Pod
+	crashed := !p.Running && p.LastExit != nil && !l.Probe.Answered
+	if crashed && l.Volume != nil && !p.Terminating {
 		step = steps.DeletePod{Name: p.Name, UID: p.UID, Why: why}
 	}
 	w.Propose(planner.Creation, step, v1alpha1.ReasonScalingUp, why)

@@ -33,7 +33,8 @@ func FinishRemoval(w *planner.Planner) {
 	for _, p := range c.Leftovers.Pods {
 		// The removal is enough: raft ignores the member from now on, even on an unreachable node.
 		n, exists := c.Nodes[p.Node]
-		force := (exists && !n.Ready) || (p.Node != "" && nodes.IsDeleted(c, p.Node)) || outlivesGracePeriod(c, p)
+		lacksKubelet := (exists && !n.Ready) || (p.Node != "" && nodes.IsDeleted(c, p.Node))
+		force := lacksKubelet || outlivesGracePeriod(c, p)
 		if !p.Terminating || (force && !p.Forced) {
 			w.Propose(planner.Cleanup, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member",
 				Force: force}, v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
@@ -80,7 +81,8 @@ func DeleteRetiredVolumes(w *planner.Planner) {
 		return
 	}
 	for _, v := range c.Leftovers.Volumes {
-		if v.Retired && !v.Evidence && !v.Rebound() && !v.Terminating && !c.SlotHeld(v.Slot) {
+		mayBeNeeded := v.Evidence || v.Rebound()
+		if v.Retired && !mayBeNeeded && !v.Terminating && !c.SlotHeld(v.Slot) {
 			w.Propose(planner.Cleanup, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonScalingDown,
 				"the cluster is healthy without it")
 		}
