@@ -1,8 +1,11 @@
 package sim
 
 import (
+	"regexp"
 	"testing"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -75,4 +78,21 @@ func TestAdvice_VolumeStaysAttached(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestSeparation_HeldByEarlierRelease(t *testing.T) {
+	p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
+	p.edit(requireNodes)
+	p.await("the edit is recorded", func() bool { return existing[*corev1.ConfigMap](p.advised, "demo-latch").Data["canaries"] != "" })
+	modify(p.advised, "demo-latch", func(latch *corev1.ConfigMap) {
+		latch.Data["canaries"] = regexp.MustCompile(`"awaitsNode":true,|"members":\[.*?\],`).ReplaceAllString(latch.Data["canaries"], "")
+	})
+	before := p.servingPods()
+	p.wait(5 * time.Minute)
+	for _, pod := range before {
+		if p.pod(pod.Name).UID != pod.UID {
+			t.Errorf("%s was restarted", pod.Name)
+		}
+	}
+	p.shows("10 minutes to add one")
 }

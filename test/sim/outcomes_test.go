@@ -144,6 +144,16 @@ func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {
 	}
 }
 
+func TestOutcomes_DownZoneShrinksToTheMembersNode(t *testing.T) {
+	deleteOther := func(p *nodePool) { p.destroyNode("node-3") }
+	s := situation{
+		hardware: zonal("abcA"), replicas: 3, spec: requireZones, events: timeline{0: zoneFails("a"), 20: deleteOther, 60: zoneReturns},
+	}
+	if got := s.play(t, fixedSize); got.removed > 0 || got.ready > 62 {
+		t.Errorf("got %+v, want the same member back with its zone", got)
+	}
+}
+
 func TestOutcomes_NoneIsWorseThanReleased(t *testing.T) {
 	released, current := readOutcomes(t, releasedOutcomes), readOutcomes(t, "current")
 	for _, name := range caseNames() {

@@ -87,7 +87,7 @@ var (
 	RequireSeparateNodes = action("An autoscaler would remove those nodes again, so with one, require separate nodes " +
 		"instead: docs/operate/platforms.md#require-separate-nodes")
 	AddNodeOrRetry = action("Add a node that can attach the volume of %s, or remove the rule. To give an autoscaler " +
-		"another 10 minutes, run kubectl quorate restart %s -n %s")
+		"10 minutes to add one, run kubectl quorate restart %s -n %s")
 	SeparateMember = action("Check that the nodes have the rule's topologyKey, or remove it until the members are " +
 		"spread. Or, if the previous spec.podTemplate allows a free node, " +
 		"relocate the member: kubectl quorate replace %s %s -n %s")

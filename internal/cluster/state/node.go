@@ -21,3 +21,18 @@ type Node struct {
 	// removes by itself (node.kubernetes.io/...).
 	Repels bool
 }
+
+// CountNodesIn counts the known nodes of a zone, and those that are ready.
+func (c *Cluster) CountNodesIn(zone string) (all, ready int) {
+	for _, n := range c.Nodes {
+		all += OneIf(n.Zone == zone)
+		ready += OneIf(n.Zone == zone && n.Ready)
+	}
+	return all, ready
+}
+
+// ZoneIsDown reports whether a zone has several nodes, of which none is ready.
+func (c *Cluster) ZoneIsDown(zone string) bool {
+	all, ready := c.CountNodesIn(zone)
+	return zone != "" && all > 1 && ready == 0
+}

@@ -170,5 +170,9 @@ func (o *Observer) readDetails(ctx context.Context, reader client.Reader, c *sta
 	if err := o.readSource(ctx, c); err != nil || !o.Nodes {
 		return err
 	}
-	return o.readPlaces(ctx, reader, c)
+	if err := o.readPlaces(ctx, reader, c); err != nil {
+		return err
+	}
+	o.recallDownZones(c)
+	return nil
 }

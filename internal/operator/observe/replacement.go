@@ -27,7 +27,29 @@ func (o *Observer) readReplacementRoom(ctx context.Context, reader client.Reader
 		room, err = o.hasRoom(ctx, reader, member.AsProven(c))
 	}
 	c.NoRoom = !room
+	if err != nil || room {
+		return err
+	}
+	supply, err := o.readSupply(ctx, reader, c, c.NewVolumeClass())
+	size := member.StorageSize(c.Object)
+	c.NoSpareVolume = err != nil || (supply.Static && supply.CountFitting(size.Value()) == 0)
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
 	return err
+}
+
+// recallDownZones keeps a zone down while its Nodes are deleted, until its last one would look like a hung node.
+func (o *Observer) recallDownZones(c *state.Cluster) {
+	mem := o.memoryOf(c)
+	for _, m := range c.Members {
+		zone := c.Nodes[m.NodeName()].Zone
+		_, ready := c.CountNodesIn(zone)
+		if c.ZoneIsDown(zone) || (ready == 0 && slices.Contains(mem.downZones, zone)) {
+			c.DownZones = append(c.DownZones, zone)
+		}
+	}
+	mem.downZones = c.DownZones
 }
 
 func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.Cluster) (bool, error) {

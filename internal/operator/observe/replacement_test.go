@@ -68,6 +68,9 @@ func TestReadReplacementRoom(t *testing.T) {
 			if err := o.readReplacementRoom(t.Context(), o.Live, c); err != nil || c.NoRoom == row.room {
 				t.Errorf("there is room: %t (%v), want %t", !c.NoRoom, err, row.room)
 			}
+			if c.NoSpareVolume != (row.class == "static") {
+				t.Errorf("no spare volume: %t", c.NoSpareVolume)
+			}
 		})
 	}
 }

@@ -58,6 +58,7 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 		"unless it has one for that zone":     {kept().Spec(zones), false},
 		"a required zone is down":             {kept().Member(1, hung).With(neighbor(0)).Spec(zones), false},
 		"and its node is tainted":             {kept().Member(1, hung).With(neighbor(0)).With(tainted).Spec(zones), false},
+		"no room, and no hand-made volume":    {kept().With(func(c *state.Cluster) { c.NoSpareVolume = true }), false},
 		"another zone is allowed":             {kept().With(neighbor(0)), true},
 		"no room, and a local volume":         {kept().Member(1, local), false},
 		"no room, and the zone has no nodes":  {evictedFor(time.Hour).With(withoutRoom).Spec(zones), false},

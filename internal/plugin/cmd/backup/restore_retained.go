@@ -46,7 +46,8 @@ func findRetained(ctx context.Context, p *cli.Plugin, name string) ([]string, er
 		client.MatchingLabels{metadata.LabelCluster: name})
 	var found []string
 	for i := range pvcs.Items {
-		if isRetained(&pvcs.Items[i]) {
+		retired := pvcs.Items[i].Annotations[metadata.AnnotationRetired] != "" // no cluster starts from it again
+		if isRetained(&pvcs.Items[i]) && !retired {
 			found = append(found, "PVC "+pvcs.Items[i].Name)
 		}
 	}

@@ -91,20 +91,21 @@ func lacksRoom(c *state.Cluster, m state.Member) bool {
 
 // isKept reports whether the wait for room has no end. With manual repair, a longer wait would only delay the report.
 // Invariant: no local volume that may return is given up for a replacement that cannot start, and no volume for a
-// replacement that needs the same absent zone.
+// replacement that a new node would not help, because it lacks a volume or needs the same absent zone.
 func isKept(c *state.Cluster, m state.Member) bool {
 	if !lacksRoom(c, m) {
 		return false
 	}
 	requiresZone := slices.ContainsFunc(member.Separation(c.Object), member.SeparatesZones)
-	return !m.Volume.PV.IsZonal() || (requiresZone && zoneIsAway(c, m)) || !IsReplaceable(c, m)
+	return !m.Volume.PV.IsZonal() || c.NoSpareVolume || (requiresZone && zoneIsAway(c, m)) || !IsReplaceable(c, m)
 }
 
 // zoneIsAway reports whether the member's zone seems unable to provide a node: it is down, or the member's own Pod
 // would take any node there, and so has asked an autoscaler already.
 func zoneIsAway(c *state.Cluster, m state.Member) bool {
 	takesAnyNode := nodes.StopConfirmed(m) || c.Nodes[m.NodeName()].OutOfService || m.Volume.PV.NoNode()
-	return nodes.ZoneIsDown(c, m) || takesAnyNode
+	wasDown := slices.Contains(c.DownZones, c.Nodes[m.NodeName()].Zone)
+	return nodes.ZoneIsDown(c, m) || wasDown || takesAnyNode
 }
 
 // NodeGrace is how long after its creation the pending Pod of a voter needs no administrator, because its node is in

@@ -27,14 +27,8 @@ func Patience(c *state.Cluster, m state.Member) time.Duration {
 // ZoneIsDown reports whether the member's zone has several nodes, of which none is ready. Zones come back, and every
 // cluster would otherwise copy its data at the same time, and end with a majority in one zone.
 func ZoneIsDown(c *state.Cluster, m state.Member) bool {
-	own, count := c.Nodes[m.NodeName()], 0
-	for _, n := range c.Nodes {
-		if n.Zone == own.Zone && n.Ready {
-			return false
-		}
-		count += state.OneIf(n.Zone == own.Zone)
-	}
-	return own.Zone != "" && !own.OutOfService && count > 1
+	own := c.Nodes[m.NodeName()]
+	return !own.OutOfService && c.ZoneIsDown(own.Zone)
 }
 
 // StopConfirmed reports whether the member is known not to run on its last node. A Pod that is not pinned was created

@@ -30,7 +30,7 @@ func AnyColocated(c *state.Cluster) bool {
 // If a new node would help, the spec gets one attempt first, because an autoscaler adds a node only for a pending Pod.
 // Invariant: no voter is stopped for a node that cannot help, or that did not come before.
 func ColocatedVoter(c *state.Cluster) *state.Member {
-	hasAttempt := c.Latch.Canaries.Failures == 0 && c.VoterCount() >= 3
+	hasAttempt := c.Latch.Canaries.AwaitsNode && c.Latch.Canaries.Failures == 0 && c.VoterCount() >= 3
 	for i, m := range c.Members {
 		if IsColocated(c, m) && (!m.Volume.PV.NewNodeHelps || !hasAttempt) {
 			return &c.Members[i]
@@ -39,7 +39,7 @@ func ColocatedVoter(c *state.Cluster) *state.Member {
 	return nil
 }
 
-// hasMovedApart reports whether the member is healthy with all of the spec, which only a colocated voter keeps unproven.
+// hasMovedApart reports whether the member is healthy with all of a spec that a colocated voter keeps unproven.
 func hasMovedApart(c *state.Cluster, m state.Member) bool {
 	if m.Health != state.Healthy || !AnyColocated(c) || volumes.ClassMismatch(c, m.Volume) != "" {
 		return false

@@ -106,6 +106,7 @@ func chooseCanaries(w *planner.Planner) {
 	if hash := specHash(c); canaries.Spec != hash {
 		*canaries = state.Canaries{
 			Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now, InOutage: editedInOutage(c),
+			AwaitsNode: templates.AnyColocated(c),
 		}
 	}
 	if canaries.InOutage && c.Etcd.Serving {
