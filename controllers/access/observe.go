@@ -63,7 +63,7 @@ func (o observation) held() string {
 		return "it has not started yet"
 	case available.Status != metav1.ConditionTrue:
 		return "it is unavailable (" + available.Reason + ")"
-	case !metadata.ServesTLS(c) || o.plainMember:
+	case !metadata.PublishesTLS(c) || o.plainMember:
 		// Invariant: authentication is not enabled while a member has no certificates. It would lock the operator out.
 		return "not all members use TLS yet"
 	case !o.clientCA.Recorded:

@@ -84,7 +84,7 @@ func takeTurns(ctx context.Context, e *framework.Environment, o options, r *resu
 			handFirst := (turn+i)%2 == 1
 			for _, hand := range []bool{handFirst, !handFirst} {
 				say("%s %s  cluster %d of %d", side(hand), size, turn, o.repeats)
-				taken, err := liveWithUpgrade(ctx, e, o, size, hand, o.plan(size))
+				taken, err := measureWithUpgrade(ctx, e, o, size, hand, o.plan(size))
 				samples = append(samples, taken...)
 				if err := errors.Join(err, ctx.Err()); err != nil {
 					return fmt.Errorf("%s, %s, %d of %d: %w", side(hand), size, turn, o.repeats, err)

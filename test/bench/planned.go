@@ -60,7 +60,7 @@ func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *r
 		plan := append(slices.Repeat(repeated, o.plannedRounds), once...)
 		for turn := 1; turn <= o.plannedRounds && len(plan) > 0 && ctx.Err() == nil; turn, plan = turn+1, once {
 			say("planned operations with a %s port, cluster %d", port, turn)
-			taken, errLive := liveWithUpgrade(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
+			taken, errLive := measureWithUpgrade(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
 			err = errors.Join(err, errLive, failures(taken))
 		}
 	}

@@ -50,9 +50,9 @@ func checkUpgrade(to string) error {
 	return nil
 }
 
-// liveWithUpgrade is live for a plan that may have an upgrade. That gets its own cluster of etcd 3.6, so that all other
+// measureWithUpgrade times a plan's operations. An upgrade gets its own cluster of etcd 3.6, so that all other
 // operations run on the chosen version.
-func liveWithUpgrade(
+func measureWithUpgrade(
 	ctx context.Context, e *framework.Environment, o options, size string, hand bool, plan []operation,
 ) ([]sample, error) {
 	i := slices.IndexFunc(plan, func(op operation) bool { return op.name == upgradeDone || op.name == partUpgrade })

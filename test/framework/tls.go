@@ -24,7 +24,7 @@ func (e *Environment) ClientTLS(
 	if err := e.Client.Get(ctx, cluster, &obj); err != nil {
 		return nil, fmt.Errorf("read EtcdCluster %s: %w", cluster, err)
 	}
-	if !metadata.SpeaksTLS(&obj) {
+	if !metadata.WantsTLS(&obj) {
 		return nil, nil
 	}
 	return e.TLSFrom(ctx, types.NamespacedName{

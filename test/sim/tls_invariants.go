@@ -33,7 +33,7 @@ func (w *world) missed(expiry time.Time) bool {
 
 func (w *world) speaksTLS() bool {
 	c := w.cluster()
-	return c != nil && metadata.SpeaksTLS(c)
+	return c != nil && metadata.WantsTLS(c)
 }
 
 // checkCertificates: whatever the operator does, all running members accept each other and their users.

@@ -51,8 +51,9 @@ func ReadAuthentication(tx *bolt.Tx) (enabled, managed bool) {
 // users are the buckets of a database that authentication uses.
 type users struct{ auth, users, roles *bolt.Bucket }
 
-// write removes the operator's users of that time, and switches authentication on or off. The operator adds today's
-// users once the first member serves. Users of others stay, and so does an authentication with their root.
+// write removes the users that the operator had created in the old data, and switches authentication on or off. The
+// operator adds today's users once the first member serves. Other users stay, and so does authentication with their
+// own root.
 // Invariant: old data never opens more to a certificate than today's spec does, not even for a moment.
 func (a Authentication) write(tx *bolt.Tx) error {
 	var db users

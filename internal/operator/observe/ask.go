@@ -36,7 +36,7 @@ type podClients = map[types.UID]etcd.Client
 func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 	t := etcd.Target{
 		Cluster:    c.Namespace + "/" + c.Name,
-		TLS:        metadata.SpeaksTLS(c) && p.HasCertificates(),
+		TLS:        metadata.WantsTLS(c) && p.HasCertificates(),
 		PodUID:     string(p.UID),
 		Address:    net.JoinHostPort(p.IP, fmt.Sprint(metadata.ClientPort)),
 		ServerName: metadata.PeerHost(c.Namespace, c.Name, p.Slot),

@@ -19,7 +19,7 @@ import (
 // readTLS describes the certificates of the cluster, and gives the operator's own to its etcd clients. The observation
 // holds no private key.
 func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.Cluster, found objects) error {
-	if !metadata.SpeaksTLS(c.Object) {
+	if !metadata.WantsTLS(c.Object) {
 		return nil
 	}
 	secrets, err := o.readSecrets(ctx, reader, c)

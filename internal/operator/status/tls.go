@@ -49,7 +49,7 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 // servesTLS reports whether the endpoints use https. A client uses one scheme for all of them, so they stay http as
 // long as a member serves without certificates.
 func servesTLS(c *state.Cluster) bool {
-	return metadata.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+	return metadata.WantsTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return m.Pod != nil && !m.Pod.Terminating && !m.Pod.HasCertificates()
 	})
 }

@@ -113,7 +113,7 @@ func open(
 	if err != nil {
 		return nil, err
 	}
-	a := &Connection{Cluster: cluster, secure: metadata.ServesTLS(cluster)}
+	a := &Connection{Cluster: cluster, secure: metadata.PublishesTLS(cluster)}
 	if a.secure {
 		if a.credentials, err = credentials(); err != nil {
 			return nil, err

@@ -104,7 +104,7 @@ func With(ctx context.Context, p *cli.Plugin, o Options, run func(*Session) erro
 		fmt.Fprintln(p.Err, warning) // a script cannot answer
 		return nil
 	}
-	defer s.Rest(ctx)
+	defer s.ReleaseHelpers(ctx)
 	if err := attachArchive(ctx, p, s, o); err != nil {
 		return err
 	}
@@ -124,8 +124,8 @@ func reachKeys(ctx context.Context, p *cli.Plugin, o Options) (*access.Connectio
 	return a, err
 }
 
-// Rest removes the progress bar, and the Pod that reads the archive.
-func (s *Session) Rest(ctx context.Context) {
+// ReleaseHelpers removes the progress bar, and the Pod that reads the archive.
+func (s *Session) ReleaseHelpers(ctx context.Context) {
 	s.Bar.Clear()
 	if s.reader != nil {
 		s.reader.close(ctx)

@@ -227,7 +227,7 @@ func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
 		return list
 	}
 	for slot := range mostEndpoints {
-		if slices.Contains(obj.Status.Endpoints, metadata.ClientURLWith(obj, slot, metadata.ServesTLS(obj))) {
+		if slices.Contains(obj.Status.Endpoints, metadata.ClientURLWith(obj, slot, metadata.PublishesTLS(obj))) {
 			add(Member{Name: metadata.MemberName(obj.Name, slot), Message: "its Pod and volume are both gone"})
 		}
 	}

@@ -169,7 +169,7 @@ func TestTLSMode_Effects(t *testing.T) {
 	} {
 		c := spectest.Cluster(spectest.TLSMode(mode))
 		got := decided{
-			speaksTLS: metadata.SpeaksTLS(c), hasSource: HasSource(c), demandsName: DemandedCommonName(c) == PeerCommonName(c),
+			speaksTLS: metadata.WantsTLS(c), hasSource: HasSource(c), demandsName: DemandedCommonName(c) == PeerCommonName(c),
 		}
 		if !got.demandsName && DemandedCommonName(c) != "" {
 			t.Errorf("mode %s demands the common name %q", mode, DemandedCommonName(c))

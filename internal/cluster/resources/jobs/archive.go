@@ -191,7 +191,7 @@ func archiveWindow(a *v1alpha1.EtcdArchive) time.Duration {
 func followMembers(c *v1alpha1.EtcdCluster) []string {
 	const slot = 0
 	of := func(name, url string) string { return strings.Replace(url, metadata.MemberName(c.Name, slot), name, 1) }
-	endpoint := metadata.ClientURLWith(c, slot, metadata.ServesTLS(c))
+	endpoint := metadata.ClientURLWith(c, slot, metadata.PublishesTLS(c))
 	metrics := fmt.Sprintf("http://%s:%d/metrics", metadata.PeerHost(c.Namespace, c.Name, slot), metadata.MetricsPort)
 	return []string{
 		"--endpoints=" + of(metadata.ClientServiceName(c.Name), endpoint),
@@ -202,7 +202,7 @@ func followMembers(c *v1alpha1.EtcdCluster) []string {
 // reachMembers adds what else a program needs to be a client of the cluster. The certificate is the operator's: with
 // authentication, only the role root may take a snapshot (etcd server/etcdserver/api/v3rpc/maintenance.go).
 func reachMembers(c *v1alpha1.EtcdCluster, flags ...string) ([]string, []corev1.Volume, []corev1.VolumeMount) {
-	if !metadata.ServesTLS(c) {
+	if !metadata.PublishesTLS(c) {
 		return flags, nil, nil
 	}
 	return append(flags, "--certificates="+certificatesPath),

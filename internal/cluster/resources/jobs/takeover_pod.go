@@ -41,7 +41,7 @@ func sourceFlags(c *v1alpha1.EtcdCluster, r state.Reseed, pod string) []string {
 	if r.Restore.Adopt.ClientSecret != nil {
 		flags = append(flags, "--source-secret="+sourceSecretPath)
 	}
-	if !metadata.SpeaksTLS(c) {
+	if !metadata.WantsTLS(c) {
 		flags = append(flags, "--without-tls")
 	}
 	return flags

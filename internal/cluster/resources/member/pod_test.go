@@ -19,7 +19,7 @@ func TestPodObject(t *testing.T) {
 	founder := func(c *v1alpha1.EtcdCluster, version string) *corev1.Pod {
 		i := spectest.Bootstrapped(c, 0, version)
 		start := state.Start{InitialCluster: i.BootstrapList, Voter: true}
-		if metadata.SpeaksTLS(c) {
+		if metadata.WantsTLS(c) {
 			start.Trust, start.Certificates = spectest.Trust, spectest.Revision
 		}
 		return Pod(c, i, start)

@@ -30,7 +30,7 @@ const ReadableByGroup int32 = 0o440
 func tlsFlags() []memberFlag {
 	withTLS := func(value string) func(rendering) string {
 		return func(r rendering) string {
-			if !metadata.SpeaksTLS(r.cluster) {
+			if !metadata.WantsTLS(r.cluster) {
 				return ""
 			}
 			return value

@@ -215,7 +215,7 @@ func updatesEverything(d state.Difference, running, created *corev1.Pod) bool {
 func podAndRecord(spec v1alpha1.EtcdClusterSpec) (*corev1.Pod, string) {
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}, Spec: spec}
 	member, start := state.Incarnation{Version: ptr.Deref(spec.Version, "3.6.0"), PeerURL: "https://demo-0:2380"}, state.Start{}
-	if metadata.SpeaksTLS(c) {
+	if metadata.WantsTLS(c) {
 		start.Trust = "demo-trust"
 	}
 	pod := Pod(c, member, start)

@@ -55,7 +55,7 @@ func Validate(c *v1alpha1.EtcdCluster, version string) []string {
 // valid.
 func ValidateBeside(c *v1alpha1.EtcdCluster) []string {
 	var f findings
-	if e := c.Spec.Etcd; e != nil && (!metadata.SpeaksTLS(c) || e.HTTPPort != nil) {
+	if e := c.Spec.Etcd; e != nil && (!metadata.WantsTLS(c) || e.HTTPPort != nil) {
 		f.pings(e.ExtraArgs)
 	}
 	if m := c.Spec.InheritedMetadata; m != nil {

@@ -94,12 +94,12 @@ func PeerHost(namespace, cluster string, slot int) string {
 	return MemberName(cluster, slot) + "." + PeerServiceName(cluster) + "." + namespace + ".svc"
 }
 
-// SpeaksTLS reports whether the cluster uses TLS, which it does in every mode except Disabled.
-func SpeaksTLS(c *v1alpha1.EtcdCluster) bool { return TLSMode(c) != v1alpha1.TLSDisabled }
+// WantsTLS reports whether the spec asks for TLS, which it does in every mode except Disabled.
+func WantsTLS(c *v1alpha1.EtcdCluster) bool { return TLSMode(c) != v1alpha1.TLSDisabled }
 
 // AcceptsPlainClients reports whether the members of a cluster with TLS also accept http on their client port.
 func AcceptsPlainClients(c *v1alpha1.EtcdCluster) bool {
-	return SpeaksTLS(c) && ptr.Deref(TLSSpec(c).PlainClients, false)
+	return WantsTLS(c) && ptr.Deref(TLSSpec(c).PlainClients, false)
 }
 
 // TLSMode is the mode that the spec asks for, or its default.
@@ -110,15 +110,15 @@ func TLSMode(c *v1alpha1.EtcdCluster) v1alpha1.TLSMode {
 	return ptr.Deref(c.Spec.TLS.Mode, v1alpha1.TLSManaged)
 }
 
-// ServesTLS reports whether clients should use https now. While a cluster changes from plain text to TLS, its endpoints
+// PublishesTLS reports whether clients should use https now. While a cluster changes from plain text to TLS, its endpoints
 // stay http until every member accepts https.
-func ServesTLS(c *v1alpha1.EtcdCluster) bool {
-	return SpeaksTLS(c) && !slices.ContainsFunc(c.Status.Endpoints, state.PlainURL)
+func PublishesTLS(c *v1alpha1.EtcdCluster) bool {
+	return WantsTLS(c) && !slices.ContainsFunc(c.Status.Endpoints, state.PlainURL)
 }
 
 // PeerURL is the URL at which the peers reach a member once the cluster matches its spec. It is part of the member's
 // identity: etcd derives the ID of a bootstrapped member from it.
-func PeerURL(c *v1alpha1.EtcdCluster, slot int) string { return PeerURLWith(c, slot, SpeaksTLS(c)) }
+func PeerURL(c *v1alpha1.EtcdCluster, slot int) string { return PeerURLWith(c, slot, WantsTLS(c)) }
 
 // PeerURLWith is PeerURL with or without TLS, regardless of the spec.
 func PeerURLWith(c *v1alpha1.EtcdCluster, slot int, tls bool) string {
@@ -138,7 +138,7 @@ func ParsePeerURL(c *v1alpha1.EtcdCluster, url string) (int, bool) {
 }
 
 // ClientURL is the URL at which clients reach one member; it stays the same when the member is replaced.
-func ClientURL(c *v1alpha1.EtcdCluster, slot int) string { return ClientURLWith(c, slot, SpeaksTLS(c)) }
+func ClientURL(c *v1alpha1.EtcdCluster, slot int) string { return ClientURLWith(c, slot, WantsTLS(c)) }
 
 // ClientURLWith is ClientURL with or without TLS, regardless of the spec.
 func ClientURLWith(c *v1alpha1.EtcdCluster, slot int, tls bool) string {
@@ -160,7 +160,7 @@ const (
 )
 
 // Scheme is the URL scheme that the spec asks for.
-func Scheme(c *v1alpha1.EtcdCluster) string { return SchemeWith(SpeaksTLS(c)) }
+func Scheme(c *v1alpha1.EtcdCluster) string { return SchemeWith(WantsTLS(c)) }
 
 // SchemeWith is the URL scheme with or without TLS.
 func SchemeWith(tls bool) string {
@@ -170,8 +170,8 @@ func SchemeWith(tls bool) string {
 	return PlainScheme
 }
 
-// RecordsTLS reports whether a recorded peer URL, or a list that begins with a member's name, uses TLS.
-func RecordsTLS(recorded string) bool {
+// HasTLSScheme reports whether a recorded peer URL, or a list that begins with a member's name, uses TLS.
+func HasTLSScheme(recorded string) bool {
 	_, url, listed := strings.Cut(recorded, "=")
 	if !listed {
 		url = recorded

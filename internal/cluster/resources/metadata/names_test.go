@@ -103,11 +103,11 @@ func TestURLs_FollowTLSMode(t *testing.T) {
 		if slot, ok := metadata.ParsePeerURL(c, metadata.PeerURL(c, 1)); !ok || slot != 1 {
 			t.Errorf("in mode %s the peer URL of slot 1 comes back as %d, %t", mode, slot, ok)
 		}
-		if got := metadata.RecordsTLS(metadata.PeerURL(c, 1)); got != (mode != v1alpha1.TLSDisabled) {
+		if got := metadata.HasTLSScheme(metadata.PeerURL(c, 1)); got != (mode != v1alpha1.TLSDisabled) {
 			t.Errorf("in mode %s the peer URL records TLS: %t", mode, got)
 		}
 		list := "demo-1=" + metadata.PeerURL(c, 1)
-		if got := metadata.RecordsTLS(list); got != (mode != v1alpha1.TLSDisabled) {
+		if got := metadata.HasTLSScheme(list); got != (mode != v1alpha1.TLSDisabled) {
 			t.Errorf("in mode %s the list %s records TLS: %t", mode, list, got)
 		}
 	}

@@ -42,7 +42,7 @@ const (
 // NewLatch is the record of a bootstrap that is about to start. The token must be unique to this generation: etcd
 // derives the member and cluster IDs from it.
 func NewLatch(c *v1alpha1.EtcdCluster, generation int64, token string, size int, version string) state.Latch {
-	return NewLatchWith(c, generation, token, size, version, metadata.SpeaksTLS(c))
+	return NewLatchWith(c, generation, token, size, version, metadata.WantsTLS(c))
 }
 
 // NewLatchWith is NewLatch with or without TLS in the peer URLs, regardless of the spec.
@@ -71,7 +71,7 @@ func BootstrapPeerURL(c *v1alpha1.EtcdCluster, l *state.Latch, slot int) string 
 	if l == nil {
 		return metadata.PeerURL(c, slot)
 	}
-	return metadata.PeerURLWith(c, slot, metadata.RecordsTLS(l.InitialCluster))
+	return metadata.PeerURLWith(c, slot, metadata.HasTLSScheme(l.InitialCluster))
 }
 
 // LatchMembers are the incarnations that the bootstrap starts, in the order of their slots.
@@ -173,7 +173,7 @@ func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 		return fmt.Errorf("%s has %d members, but %s is %d; restore them",
 			latchInitialCluster, len(entries), latchSize, l.Size)
 	}
-	latchScheme := metadata.SchemeWith(metadata.RecordsTLS(l.InitialCluster))
+	latchScheme := metadata.SchemeWith(metadata.HasTLSScheme(l.InitialCluster))
 	ids, namespace := make([]uint64, 0, l.Size), cm.Namespace
 	if _, url, _ := strings.Cut(entries[0], "="); l.Formed {
 		namespace = cmp.Or(metadata.CopiedFrom(url, namespace, cluster, 0), namespace)

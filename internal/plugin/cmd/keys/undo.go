@@ -121,7 +121,7 @@ func runUndo(ctx context.Context, p *cli.Plugin, o undoOptions) error {
 			return err
 		}
 		plan, err := s.Plan(ctx, request)
-		s.Rest(ctx)
+		s.ReleaseHelpers(ctx)
 		if err != nil {
 			return err
 		}

@@ -69,7 +69,7 @@ func asBootstrapped(c *state.Cluster) *v1alpha1.EtcdCluster {
 // changed since then, but the cluster ID that was derived from them has not.
 func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
 	plainID := records.NewLatchWith(c.Object, o.Generation, o.Token, o.Size, c.Version(), false).ClusterID
-	return metadata.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+	return metadata.WantsTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return health.OriginOf(m) == o && (slices.ContainsFunc(trust.RecordedPeerURLs(m), state.PlainURL) ||
 			(m.Volume != nil && m.Volume.ClusterID == plainID) || (m.Pod != nil && m.Pod.ClusterID == plainID))
 	})

@@ -129,7 +129,7 @@ func InvalidSpec(w *planner.Planner) {
 
 // TLSModeChanged refuses to go back to plain text. The API server rejects that edit, but not a recreated EtcdCluster.
 func TLSModeChanged(w *planner.Planner) {
-	if metadata.SpeaksTLS(w.Cluster.Object) || !usesTLS(w.Cluster) {
+	if metadata.WantsTLS(w.Cluster.Object) || !usesTLS(w.Cluster) {
 		return
 	}
 	w.Report(reasons.Wait(v1alpha1.ReasonInvalidSpec,
@@ -269,7 +269,7 @@ func anotherLatch(c *state.Cluster) reasons.Action {
 
 // usesTLS reports whether a record or a Pod shows that the cluster uses TLS, or has begun to.
 func usesTLS(c *state.Cluster) bool {
-	if c.Latch != nil && metadata.RecordsTLS(c.Latch.InitialCluster) {
+	if c.Latch != nil && metadata.HasTLSScheme(c.Latch.InitialCluster) {
 		return true
 	}
 	secure := func(v state.Volume) bool { return state.SecureURL(v.PeerURL) }

@@ -35,7 +35,7 @@ func CheckIneffective(c *state.Cluster, report planner.Reporter) {
 		enable  reasons.Action
 	}{
 		// gRPC then runs behind Go's HTTP server, which does not heed them (etcd server/embed/serve.go).
-		{flag("grpc-keepalive-"), metadata.SpeaksTLS(c.Object) && metadata.HTTPPort(c.Object) == 0,
+		{flag("grpc-keepalive-"), metadata.WantsTLS(c.Object) && metadata.HTTPPort(c.Object) == 0,
 			"on TLS clients while HTTP shares their port", reasons.SetHTTPPort},
 		{flag("distributed-tracing-"), !has("enable-distributed-tracing", "t") && !has("enable-distributed-tracing", "1"),
 			"while tracing is off", reasons.EnableTracing},

@@ -91,7 +91,7 @@ func sourceUsesTLS(c *state.Cluster) bool {
 }
 
 func schemeWarning(c *state.Cluster, _ *state.Trial) string {
-	switch tls := metadata.SpeaksTLS(c.Object); {
+	switch tls := metadata.WantsTLS(c.Object); {
 	case sourceUsesTLS(c) && !tls:
 		return "The source's clients use https, which this cluster does not serve with tls.mode Disabled."
 	case !sourceUsesTLS(c) && tls && !metadata.AcceptsPlainClients(c.Object):
