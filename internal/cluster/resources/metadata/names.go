@@ -110,8 +110,8 @@ func TLSMode(c *v1alpha1.EtcdCluster) v1alpha1.TLSMode {
 	return ptr.Deref(c.Spec.TLS.Mode, v1alpha1.TLSManaged)
 }
 
-// PublishesTLS reports whether clients should use https now. While a cluster changes from plain text to TLS, its endpoints
-// stay http until every member accepts https.
+// PublishesTLS reports whether clients should use https now. While a cluster changes from plain text to TLS, its
+// endpoints stay http until every member accepts https.
 func PublishesTLS(c *v1alpha1.EtcdCluster) bool {
 	return WantsTLS(c) && !slices.ContainsFunc(c.Status.Endpoints, state.PlainURL)
 }
