@@ -39,8 +39,10 @@ type keys string
 func (k keys) read(names ...string) (map[string]string, error) {
 	values := map[string]string{}
 	for _, name := range names {
+		if k == "" {
+			break
+		}
 		switch content, err := ReadFile(filepath.Join(string(k), name)); {
-		case k == "":
 		case err == nil:
 			values[name] = strings.TrimSpace(string(content))
 		case errors.Is(err, errTooLarge), errors.Is(err, syscall.ENOTDIR): // a Pod's environment covers other errors

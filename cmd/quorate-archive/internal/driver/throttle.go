@@ -65,7 +65,8 @@ func asksToSlowDown(response *http.Response, answer []byte) bool {
 	if response.StatusCode != http.StatusServiceUnavailable {
 		return response.StatusCode == http.StatusTooManyRequests
 	}
-	return bytes.Contains(answer, []byte("<Code>SlowDown</Code>")) || response.Header.Get("X-Ms-Error-Code") == "ServerBusy"
+	serverBusy := response.Header.Get("X-Ms-Error-Code") == "ServerBusy"
+	return serverBusy || bytes.Contains(answer, []byte("<Code>SlowDown</Code>"))
 }
 
 // spreadPause grows with the time that a request has waited, and is random, so that parallel reads do not return at

@@ -38,15 +38,17 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	began := time.Now()
 	resends := t.resends
 	for {
-		// An address that refuses connections, or has a wrong certificate, is a lasting error.
 		var connected atomic.Bool
-		trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
-		response, answer, err := t.send(request.WithContext(httptrace.WithClientTrace(request.Context(), trace)))
+		attempt := request
+		if resends > 0 {
+			attempt = noteConnection(request, &connected)
+		}
+		response, answer, err := t.send(attempt)
 		var pause time.Duration
 		switch {
 		case err == nil:
 			pause = t.throttle.choosePause(response, answer, began, time.Now())
-		case connected.Load() && resends > 0:
+		case connected.Load(): // a refused connection or a wrong certificate is a lasting error
 			resends--
 			pause = shortestPause
 		}
@@ -60,6 +62,12 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 	}
+}
+
+// noteConnection returns a request that records whether it got a connection.
+func noteConnection(request *http.Request, connected *atomic.Bool) *http.Request {
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
+	return request.WithContext(httptrace.WithClientTrace(request.Context(), trace))
 }
 
 // send makes one attempt. It reads the answer unless that is an object, so that a listing which breaks off fails like
