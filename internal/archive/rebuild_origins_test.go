@@ -183,16 +183,22 @@ func TestCandidates_SecondArchiveAfterRestoreFromFirst(t *testing.T) {
 	for name, tt := range map[string]struct {
 		first, second []int64
 		to            Target
+		gap           bool
 		want          string
 	}{
 		"both have everything":                {first: []int64{100}, second: []int64{100}, want: "new"},
 		"the second has an older snapshot":    {first: []int64{100}, second: []int64{80}, want: "new"},
 		"an earlier state is restored":        {first: []int64{100}, second: []int64{100}, to: Target{Revision: 60}, want: "new"},
+		"the first has a gap before its end":  {first: []int64{100}, second: []int64{100}, gap: true, to: Target{Revision: 60}, want: "b1, new"},
 		"the second has one more write":       {first: []int64{100}, second: []int64{101}, want: "b1, new"},
 		"only the first has seen a rollback":  {first: []int64{90, 100}, second: []int64{90}, to: Target{Lineage: "a2"}, want: "b1, new"},
 		"only the second has seen a rollback": {first: []int64{100}, second: []int64{100, 70}, want: "b1, b2, new"},
 	} {
-		p, err := findIn(t.Context(), folder("a", tt.first...), tt.to)
+		source := folder("a", tt.first...)
+		if tt.gap {
+			source[0].Segments = []Segment{{First: 51, Last: 60}, {First: 70, Last: 100}}
+		}
+		p, err := findIn(t.Context(), source, tt.to)
 		if err != nil {
 			t.Fatal(name, err)
 		}

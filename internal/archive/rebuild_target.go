@@ -110,7 +110,9 @@ func findIn(ctx context.Context, all []indexedLineage, t Target) (Point, error) 
 	for _, other := range all {
 		p.known[other.ID] = other.lastRevision()
 	}
-	if l.isOnlyLineageOfCluster(all) {
+	// After a gap or damage, another folder may have the only usable copy of the last writes.
+	intact := l.WithoutDamaged().canRestore(l.lastRevision())
+	if intact && l.isOnlyLineageOfCluster(all) {
 		p.sourceCluster = l.Cluster
 	}
 	return p, nil

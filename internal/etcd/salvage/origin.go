@@ -39,7 +39,8 @@ type Origin struct {
 	// do not record it.
 	Supersedes map[string]int64 `json:"supersedes,omitempty"`
 	// SourceCluster is the ID of the cluster that wrote Lineage, by which its lineage in another folder is recognized.
-	// It is 0 if that cluster was rolled back, and in the records of earlier releases.
+	// It is 0 if that cluster was rolled back, if the end of Lineage could not be restored, and in the records of
+	// earlier releases.
 	SourceCluster uint64 `json:"sourceCluster,omitempty"`
 }
 
