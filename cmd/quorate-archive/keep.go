@@ -17,6 +17,9 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
+// errSuperseded marks the failed restore test of a superseded lineage.
+var errSuperseded = errors.New("this lineage is superseded")
+
 // keeper maintains an archive without contacting the cluster.
 type keeper struct {
 	work   string
@@ -70,10 +73,7 @@ func (k *keeper) keep(ctx context.Context, storage store.Store) error {
 		switch {
 		case err == nil:
 			tested = tested || l.Current
-		case l.Superseded:
-			fmt.Fprintf(k.log, "superseded lineage %s: %v\n", l.ID, err)
-			excused = append(excused, err)
-		case errors.Is(err, archive.ErrNoKey):
+		case errors.Is(err, errSuperseded), errors.Is(err, archive.ErrNoKey):
 			fmt.Fprintf(k.log, "lineage %s: %v\n", l.ID, err)
 			excused = append(excused, err)
 		default:
@@ -99,6 +99,9 @@ func (k *keeper) keepLineage(ctx context.Context, storage store.Store, u archive
 	proof, untested := archive.BuildNextCopy(ctx, storage, keys, k.work, k.test(k.work), u.Current && !k.tested)
 	if errors.Is(untested, archive.ErrNothingNew) {
 		untested = nil
+	}
+	if untested != nil && u.Superseded {
+		untested = fmt.Errorf("%w (%w)", untested, errSuperseded)
 	}
 	// Retention relies only on earlier proofs. It waits for a test that can pass again, but not for one that never will.
 	lasting := u.Superseded || errors.Is(untested, archive.ErrNoKey)
