@@ -40,7 +40,7 @@ func (a *Archive) Assess() {
 	} else {
 		a.Archiver = a.currentArchiver()
 		for _, pod := range a.PodsOf(jobs.ComponentArchiveKeeper) {
-			a.Failed = Later(a.Failed, failureOfRun(pod))
+			a.noteAttempt(pod)
 		}
 	}
 	a.assessRuns()
@@ -75,10 +75,10 @@ func (a *Archive) assessSnapshots() {
 	for _, pod := range a.PodsOf(jobs.ComponentArchiveSnapshot) {
 		switch made, _, at := Outcome(pod); {
 		case made == nil:
-			a.Failed = Later(a.Failed, failureOfRun(pod))
+			a.noteAttempt(pod)
 		case a.Report == nil || !made.Time.Before(a.Report.Until):
 			a.setSnapshot(*made)
-			a.FailedUpkeep = failureOfUpkeep(pod, made.Problem, at)
+			a.FailedUpkeep = failureOfUpkeep(pod, made.Problem, a.dateExit(pod, at))
 		}
 	}
 }

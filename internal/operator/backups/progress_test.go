@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -30,7 +31,7 @@ func tested(code int32, message string, ago time.Duration) corev1.Pod {
 
 func TestAssess_ReportsNewestFailure(t *testing.T) {
 	t.Parallel()
-	a := &Archive{Object: &v1alpha1.EtcdArchive{}, Pods: []corev1.Pod{
+	a := &Archive{Object: &v1alpha1.EtcdArchive{}, Now: now, Pods: []corev1.Pod{
 		tested(1, "newer", time.Hour), tested(1, "older", 2*time.Hour), tested(0, "", 3*time.Hour),
 	}}
 	a.Assess()
@@ -61,7 +62,7 @@ func TestAssess_OnlyALaterProofEndsAFailure(t *testing.T) {
 	t.Parallel()
 	// A run can fail in the second in which it has stored its own proof.
 	for after, ended := range map[time.Duration]bool{-time.Hour: false, 300 * time.Millisecond: false, time.Second: true} {
-		a := &Archive{Object: &v1alpha1.EtcdArchive{}, Pods: []corev1.Pod{tested(1, "damaged", 0)}}
+		a := &Archive{Object: &v1alpha1.EtcdArchive{}, Now: now, Pods: []corev1.Pod{tested(1, "damaged", 0)}}
 		a.Archivers = []Archiver{{Report: &report.Report{Proof: &report.Proof{At: now.Add(after)}}}}
 		a.Assess()
 		if (a.Failed == nil) != ended {
@@ -70,7 +71,7 @@ func TestAssess_OnlyALaterProofEndsAFailure(t *testing.T) {
 	}
 }
 
-func TestFailureOfRun_OnlyTheKubeletsEvictionCounts(t *testing.T) {
+func TestAssess_OnlyTheKubeletsEvictionCounts(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		reason          string
@@ -89,7 +90,9 @@ func TestFailureOfRun_OnlyTheKubeletsEvictionCounts(t *testing.T) {
 		if !tt.started {
 			pod.Status.ContainerStatuses = nil
 		}
-		f := failureOfRun(&pod)
+		a := &Archive{Object: &v1alpha1.EtcdArchive{}, Now: now, Pods: []corev1.Pod{pod}}
+		a.Assess()
+		f := a.Failed
 		if (f != nil) != tt.failed || (f != nil && (f.Message != pod.Status.Message || !f.At.Equal(now))) {
 			t.Errorf("%s: the failure is %+v", name, f)
 		}
@@ -110,5 +113,32 @@ func TestFailures_StoredFormat(t *testing.T) {
 	a.Assess()
 	if again, err := json.Marshal(a.RecordFailures()); err != nil || string(again) != stored {
 		t.Errorf("they are recorded as %s (%v)", again, err)
+	}
+}
+
+func TestAssess_NodeClockIsAhead(t *testing.T) {
+	t.Parallel()
+	const day = 24 * time.Hour
+	pod := tested(1, "damaged", -day)
+	pod.CreationTimestamp = metav1.NewTime(now.Add(-time.Hour))
+	a := &Archive{Object: &v1alpha1.EtcdArchive{}, Now: now, Pods: []corev1.Pod{pod}}
+	a.Archivers = []Archiver{{Report: &report.Report{Proof: &report.Proof{At: now.Add(day - time.Minute)}}}}
+	a.Assess()
+	if a.Failed == nil {
+		t.Fatal("the run's own proof hides its failure")
+	}
+	a.Object.Status.Failures = a.RecordFailures()
+	a.Pods = []corev1.Pod{pod, tested(0, "", time.Minute)}
+	a.Assess()
+	if a.Failed != nil {
+		t.Errorf("after a pass on another node, the failure is %+v", a.Failed)
+	}
+
+	// If that was the same Job's second attempt, the first one's Pod stays until its date has come.
+	a.Object.Status.Failures, a.Now = nil, now.Add(day)
+	a.Jobs = []Job{{Job: &batchv1.Job{}, Pods: []*corev1.Pod{&a.Pods[0], &a.Pods[1]}}}
+	a.Assess()
+	if a.Failed != nil {
+		t.Errorf("a day later, the failure is back: %+v", a.Failed)
 	}
 }

@@ -14,6 +14,9 @@ import (
 // evicted is the reason with which the kubelet ends a Pod that uses too much disk or memory (pkg/kubelet/eviction).
 const evicted = "Evicted"
 
+// MaxSkew is the difference between two clocks from which one counts as wrong. It allows for a slow reconcile.
+const MaxSkew = 2 * time.Minute
+
 // assessRuns completes the failures that the Pods show, and ends those that a later run has passed after.
 // Invariant: a failure outlasts its Pods and its Job.
 func (a *Archive) assessRuns() {
@@ -61,6 +64,7 @@ func (a *Archive) lastPass() time.Time {
 			times = append(times, ownState(pod).Terminated.FinishedAt.Time)
 		}
 	}
+	times = append(slices.DeleteFunc(times, a.isFuture), time.Time{}) // a node's clock dates these, but not a Job
 	for _, j := range a.Jobs {
 		if j.Component() == a.JobComponent() && j.Status.CompletionTime != nil {
 			times = append(times, j.Status.CompletionTime.Time)
@@ -92,11 +96,28 @@ func failureOfRun(pod *corev1.Pod) *Failure {
 	case pod.Status.Reason != evicted && isDisrupted(pod):
 		return nil
 	}
-	if f != nil && f.At.IsZero() { // the kubelet has lost the container
-		f.At = pod.CreationTimestamp.Time
-	}
 	return f
 }
+
+// noteAttempt records the failure of a Pod, unless its Job has passed with another attempt.
+func (a *Archive) noteAttempt(pod *corev1.Pod) {
+	passed := slices.ContainsFunc(a.Jobs, func(j Job) bool { return j.Succeeded() && slices.Contains(j.Pods, pod) })
+	if f := failureOfRun(pod); f != nil && !passed {
+		f.At = a.dateExit(pod, f.At)
+		a.Failed = Later(a.Failed, f)
+	}
+}
+
+// dateExit falls back on the API server's clock if the kubelet has lost the container, or if its clock is ahead. No run
+// could end a failure in the future.
+func (a *Archive) dateExit(pod *corev1.Pod, at time.Time) time.Time {
+	if at.IsZero() || a.isFuture(at) {
+		return pod.CreationTimestamp.Time
+	}
+	return at
+}
+
+func (a *Archive) isFuture(at time.Time) bool { return at.After(a.Now.Add(MaxSkew)) }
 
 func isDisrupted(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {

@@ -3,10 +3,9 @@ package status
 import (
 	"fmt"
 	"time"
-)
 
-// maxSkew is the difference between two clocks from which it is reported. It allows for a slow reconcile.
-const maxSkew = 2 * time.Minute
+	"github.com/quorate/quorate/internal/operator/backups"
+)
 
 // findings are what users should know, although backups continue.
 func (v archiveView) findings() (all []string) {
@@ -22,7 +21,7 @@ func (v archiveView) findings() (all []string) {
 		all = append(all, fmt.Sprintf("Restore tests found damage in %d of the stored objects, including %s", r.Damaged,
 			r.LastDamaged))
 	}
-	if skew := r.Clock.Sub(v.Now); !r.Clock.IsZero() && skew.Abs() > maxSkew {
+	if skew := r.Clock.Sub(v.Now); !r.Clock.IsZero() && skew.Abs() > backups.MaxSkew {
 		direction := "ahead of"
 		if skew < 0 {
 			direction = "behind"
