@@ -57,6 +57,7 @@ func TestLeakedKey_RunbookReplacesEveryKeyAndPassword(t *testing.T) {
 	rejected := c.watchUntilRejected(old.client)
 	w.followSection(leakRunbook, "Rotate the CAs")
 	finished := time.Since(began)
+	c.ready() // the last member may still be starting
 	c.shutOut(old)
 	c.turnedAway(t, metadata.ClientPort, map[string]framework.Identity{"the old certificate of an EtcdUser": user})
 	t.Logf("the old certificate last worked after %s, and the commands ended after %s", (<-rejected).Sub(began), finished)

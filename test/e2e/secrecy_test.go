@@ -180,7 +180,7 @@ func (w *world) failArchives(m markers) {
 		}))
 	}
 	for name := range archives {
-		w.statusMatches("etcdarchive/"+name, `(?i)403|denied|forbidden|refused|EOF|bad gateway|malformed|invalid (character|checksum)`)
+		w.statusMatches("etcdarchive/"+name, "rejected the request|download broke off|identity of the archive is invalid")
 	}
 }
 

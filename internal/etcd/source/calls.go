@@ -190,7 +190,11 @@ func (c *Conn) gauge(ctx context.Context, name string) (float64, error) {
 		return 0, err
 	}
 	defer func() { _ = body.Close() }() // it was only read
-	families, err := metrics.ParseLimitedSamples(body, name)
+	parse := metrics.ParseSamples
+	if c.access.limited {
+		parse = metrics.ParseLimitedSamples
+	}
+	families, err := parse(body, name)
 	if found := families[name].GetMetric(); len(found) > 0 {
 		return found[0].GetUntyped().GetValue(), nil
 	}
