@@ -92,7 +92,7 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 		return beforeQuorum(c)
 	case c.StoppedForRollBack() && Hibernates(c):
 		return v1alpha1.ReasonHibernated, "the members are stopped for the rollback to the source, and their data is kept"
-	case starting != "":
+	case starting != "" && (starting != v1alpha1.ReasonRestoring || !Hibernates(c)): // restored data may stay asleep
 		return starting, first
 	case Hibernates(c) && hasLostVolumes(c):
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and not all volumes are left"
