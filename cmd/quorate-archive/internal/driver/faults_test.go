@@ -25,7 +25,7 @@ func survivesFaults(t *testing.T, server string, answers storetest.Answers, at f
 	storetest.SurvivesFaults(t, server, answers, partBytes, func(t *testing.T, endpoint string, silent bool) store.Store {
 		defer func(limit time.Duration) { silenceLimit = limit }(silenceLimit)
 		if silent {
-			silenceLimit = 3 * time.Second
+			silenceLimit = 10 * time.Second // the fault never answers, but a busy server takes seconds for a part
 		}
 		storage, _, err := (&Place{Destination: at(endpoint)}).whole()
 		if err != nil {
