@@ -53,7 +53,7 @@ func TestOperator_MovesToAnotherNamespace(t *testing.T) {
 	manifest := filepath.Join(t.TempDir(), "archive.yaml")
 	w.must(os.WriteFile(manifest, []byte(w.kubectl("get", "etcdarchive", "demo", "-o", "yaml")), 0o600))
 	image := w.operatorPodIn(platform.namespace).Spec.Containers[0].Image
-	w.pluginPrints([]string{w.plugin(), "--kubeconfig", w.Kubeconfig(), "archive", "list", "-f", manifest}, "Using the image "+image, "kubectl")
+	w.pluginPrints([]string{w.plugin(), "--kubeconfig", w.Kubeconfig(), "archive", "list", "-f", manifest}, "Using the image "+image, "The latest state is")
 	w.pluginPrints([]string{w.plugin(), "--kubeconfig", w.Kubeconfig(), "check"}, "the operator is running in namespace "+platform.namespace)
 }
 
