@@ -24,8 +24,8 @@ func isInspection(pod *corev1.Pod) bool {
 	return pod.Labels[metadata.ComponentLabel] == metadata.ComponentInspection
 }
 
-// requiredAction returns the reason of ActionRequired, or "" if it is not True.
-func (w *advised) requiredAction() string {
+// requiredReason returns the reason of ActionRequired, or "" if it is not True.
+func (w *advised) requiredReason() string {
 	c := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired)
 	if c == nil || c.Status != metav1.ConditionTrue {
 		return ""
@@ -39,7 +39,7 @@ func (w *advised) staysFull() {
 	w.await("an inspection", func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), isInspection) })
 	w.steps(3)
 	for end := w.now.Add(2 * time.Minute); w.now.Before(end); w.step(0) {
-		if w.requiredAction() != reasons.NodeFull.Reason {
+		if w.requiredReason() != reasons.NodeFull.Reason {
 			w.t.Fatalf("the status does not ask for room:\n%s", describeStatus(w.cluster()))
 		}
 	}
