@@ -296,7 +296,7 @@ type ArchiveFailure struct {
 	// +kubebuilder:validation:MaxLength=4200
 	Message string `json:"message,omitempty"`
 
-	// exitCode is that of the container, if one has exited.
+	// exitCode is the exit code of the container, if it has exited.
 	// +optional
 	ExitCode *int32 `json:"exitCode,omitempty"`
 

@@ -547,7 +547,8 @@ spec:
                   description: ArchiveFailure is a failed run of an archive's CronJob.
                   properties:
                     exitCode:
-                      description: exitCode is that of the container, if one has exited.
+                      description: exitCode is the exit code of the container, if
+                        it has exited.
                       format: int32
                       type: integer
                     message:

@@ -161,7 +161,7 @@ func quotePrefix(prefix string) string {
 	return strconv.Quote(prefix)
 }
 
-// DescribeStranger is all that a cluster's owner is told about a user from a namespace that the cluster does not list.
+// DescribeStranger is all that a cluster's owner sees of a user from a namespace that the cluster does not list.
 // The user's own message advises granting whatever it requests.
 func DescribeStranger(u *v1alpha1.EtcdUser) string {
 	return "spec.access.users does not list the namespace " + u.Namespace

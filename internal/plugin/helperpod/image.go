@@ -14,7 +14,7 @@ import (
 // ErrNoImage means that the user must set --image.
 var ErrNoImage = errors.New("cannot determine the operator's image")
 
-// ChooseImage returns the image for a Pod that reads an archive with its Secrets: the given one, that of the
+// ChooseImage returns the image for a Pod that reads an archive with its Secrets: the given image, the image of the
 // EtcdArchive's own Pods, or the operator's. The archive's name is empty if it has no EtcdArchive.
 func ChooseImage(ctx context.Context, p *cli.Plugin, given, archive string) (string, error) {
 	if given != "" {

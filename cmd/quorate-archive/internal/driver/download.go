@@ -75,7 +75,7 @@ func (d *download) Read(b []byte) (int, error) {
 }
 
 // resume replaces the broken connection.
-// Invariant: its error has the type of the break, and never that of the store's later answer. Readers would take a
+// Invariant: its error has the type of the break, and never the type of a later answer. Readers would take a
 // "not found" or a refusal as a fact about the archive.
 func (d *download) resume(broken error) error {
 	if d.ctx.Err() != nil || d.resumes == maxResumes {

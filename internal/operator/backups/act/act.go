@@ -1,4 +1,4 @@
-// Package act makes every write and dry run for EtcdArchives and EtcdBackups, except that of the status. It returns
+// Package act makes every write and dry run for EtcdArchives and EtcdBackups, except status updates. It returns
 // what Kubernetes refuses as data, and an error only if a retry may help.
 package act
 

@@ -18,7 +18,7 @@ type ArchiveFailureApplyConfiguration struct {
 	Time *v1.Time `json:"time,omitempty"`
 	// message is the error.
 	Message *string `json:"message,omitempty"`
-	// exitCode is that of the container, if one has exited.
+	// exitCode is the exit code of the container, if it has exited.
 	ExitCode *int32 `json:"exitCode,omitempty"`
 	// oomLimitBytes is set if the container was OOM-killed. It is the memory limit, or 0 if there was none.
 	OOMLimitBytes *int64 `json:"oomLimitBytes,omitempty"`

@@ -64,7 +64,7 @@ func noMemberRelocates(c *state.Cluster) bool {
 	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
 }
 
-// serviceSlots are the slots that clients reach by an individual name, which are the voters' slots, and that of a
+// serviceSlots are the slots that clients reach by an individual name, which are the voters' slots, and the slot of a
 // single member during its relocation.
 func serviceSlots(c *state.Cluster) []int {
 	if !c.Formed() {
