@@ -27,17 +27,18 @@ func TestExamples_QuickStartAndMaintenance(t *testing.T) {
 	r.follow("operate/plugin.md", "", "Find the cause of load")
 	r.kubectl("delete", "pod/client", "--now")
 	r.follow("operate/repair.md", "Replace a member")
-	r.follow("operate/hibernate.md", "")
-	r.follow("operate/delete-and-resume.md", "")
+	r.edits = append(r.edits, "hibernate demo\n", "hibernate demo <<< demo\n")
+	r.follow("operate/hibernate.md", "Hibernate", "Wake", "Pause the operator")
+	r.follow("operate/delete-and-resume.md", "Delete a cluster and keep its data")
 }
 
 func TestExamples_BackUpAndRestore(t *testing.T) {
 	t.Parallel()
 	r, store, s3, gcs := newReader(t), newWorld(t), s3Server(), googleServer(t)
-	// Without these edits, the manifests would name the real clouds.
+	// Without these edits, the manifests would name the real clouds. The manifests are indented in a list.
 	r.required = map[string]string{
-		"    s3:\n":  "    s3:\n      endpoint: " + *store.serve(s3).S3.Endpoint + "\n",
-		"    gcs:\n": "    gcs:\n      endpoint: " + *store.serve(gcs).GCS.Endpoint + "\n",
+		"    s3:\n":  "    s3:\n         endpoint: " + *store.serve(s3).S3.Endpoint + "\n",
+		"    gcs:\n": "    gcs:\n         endpoint: " + *store.serve(gcs).GCS.Endpoint + "\n",
 	}
 	r.edits = append(r.edits, "eu-central-1", "us-east-1")
 	for name, value := range s3.credentials {
@@ -48,15 +49,19 @@ func TestExamples_BackUpAndRestore(t *testing.T) {
 	r.must(err)
 	c := r.create("demo", spec(1))
 	c.ready()
+	r.shell(`kubectl quorate ctl demo -- put /checkout/last-order paid`)
 	written := c.fill()
 
-	r.follow("operate/backup.md", "Continuous backup", "On-demand backup", "Encryption", "Google Cloud Storage")
-	r.follow("operate/restore.md", "")
+	r.follow("operate/backup.md", "Continuous backup", "On-demand backup", "On-demand backup from a manifest", "Encryption")
+	r.follow("operate/storage-providers.md", "Google Cloud Storage")
+	r.edits = append(r.edits, `--time "10 minutes ago"`, "--backup before-upgrade") // the archive is younger than that
+	r.follow("operate/restore.md", "Restore into a new cluster")
 	restored := &cluster{world: r.world, key: c.key}
 	restored.key.Name = "restored"
 	restored.members = r.Members(restored.key)
 	t.Cleanup(restored.members.Close)
 	restored.holds(written)
+	r.follow("operate/restore.md", "Delete the copy")
 }
 
 func TestExamples_Datastore(t *testing.T) {

@@ -39,8 +39,8 @@ func TestExamples_ObjectStorage(t *testing.T) {
 	r.required = nil
 	r.edits = append(r.edits, "shop/demo", r.namespace+"/demo",
 		`"region": "eu-central-1"`, `"region": "us-east-1", "endpoint": "`+s.outside+`"`)
-	s.requireIn("operate/object-storage.md", "Download a backup", `"region": "eu-central-1"`)
-	if printed := r.follow("operate/object-storage.md", "Download a backup"); !strings.Contains(printed, "has the 1 keys") {
+	s.requireIn("operate/download-backup.md", "Download a backup", `"region": "eu-central-1"`)
+	if printed := r.follow("operate/download-backup.md", "Download a backup"); !strings.Contains(printed, "has the 1 keys") {
 		t.Errorf("the snapshot does not have the cluster's key:\n%s", printed)
 	}
 
@@ -80,11 +80,11 @@ func TestExamples_CloneMoveAndDelete(t *testing.T) {
 			Replace(string(content))
 	}
 	r.manifest = moved("2-cluster.yaml")
-	s.requireIn("operate/clone.md", "Move a cluster to another namespace", "region: eu-central-1,")
-	r.follow("operate/clone.md", "Move a cluster to another namespace")
+	s.requireIn("operate/move-namespace.md", "Restore in the new namespace", "region: eu-central-1,")
+	r.follow("operate/move-namespace.md", "Restore in the new namespace")
 	r.save("cluster.yaml", moved("2-cluster.yaml"))
 	r.save("archive-and-user.yaml", moved("3-archive-and-user.yaml"))
-	r.follow("operate/clone.md", "Finish in the new namespace")
+	r.follow("operate/move-namespace.md", "Finish in the new namespace")
 
 	r.required = nil
 	r.edits = append(r.edits, "before-upgrade", "before-upgrade leaving-shop")
