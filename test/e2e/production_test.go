@@ -101,8 +101,8 @@ func (r *reader) changeSettings() {
 	r.edits = append(r.edits, "Namespace: storage", "Namespace: "+r.namespace, "web", r.namespace)
 	r.follow("operate/connect.md", "Give access", "Connect with a certificate", "Try the access",
 		"Connect with a password")
-	r.follow("operate/users.md", "")
-	r.follow("operate/tls.md", "")
+	r.follow("operate/users.md", "Limit an application to a prefix")
+	r.follow("operate/tls.md", "Add a host name or change the lifetime")
 	r.follow("operate/network.md", "")
 	r.follow("operate/platforms.md", "Spread members across nodes and zones")
 }
