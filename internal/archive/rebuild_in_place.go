@@ -41,16 +41,21 @@ func (f *folding) amendBase() (done bool, err error) {
 	if err := whole.copyFrom(path); err != nil {
 		return false, err
 	}
-	// ext4 immediately flushes a file that replaces another, which is not needed yet.
-	if err := os.Remove(path); err != nil {
-		return false, fmt.Errorf("write a database: %w", err)
-	}
-	if err := os.Rename(half, path); err != nil {
+	if err := removeAndRename(half, path); err != nil {
 		return false, fmt.Errorf("write a database: %w", err)
 	}
 	whole.path = path
 	f.out, whole = whole, f.out
 	return true, nil
+}
+
+// removeAndRename replaces a file in two steps. ext4 immediately flushes a file that is renamed over another, which is
+// not needed yet.
+func removeAndRename(from, to string) error {
+	if err := os.Remove(to); err != nil {
+		return err
+	}
+	return os.Rename(from, to)
 }
 
 // openBase opens the full copy through a hard link, because the caller owns the original name. It returns nil if that
