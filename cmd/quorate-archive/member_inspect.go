@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -62,9 +63,11 @@ func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err
 	if err != nil {
 		return r, err
 	}
-	brief, cancel := context.WithTimeout(ctx, reachTime)
-	defer cancel()
-	if _, err := archive.Lineages(brief, storage); err != nil {
+	err = driver.TryFor(ctx, reachTime, func(ctx context.Context) error {
+		_, err := archive.Lineages(ctx, storage)
+		return err
+	})
+	if err != nil {
 		return r, err
 	}
 	storage = archive.CacheDescriptions(progressing{storage})

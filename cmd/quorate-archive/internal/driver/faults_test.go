@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -23,9 +24,10 @@ import (
 // survivesFaults runs the contract against a server. The environment must have static credentials for it.
 func survivesFaults(t *testing.T, server string, answers storetest.Answers, at func(endpoint string) v1alpha1.ArchiveDestination) {
 	storetest.SurvivesFaults(t, server, answers, partBytes, func(t *testing.T, endpoint string, silent bool) store.Store {
-		defer func(limit time.Duration) { silenceLimit = limit }(silenceLimit)
+		defer func(limit, perByte time.Duration) { silenceLimit, slowestByte = limit, perByte }(silenceLimit, slowestByte)
 		if silent {
 			silenceLimit = 10 * time.Second // the fault never answers, but a busy server takes seconds for a part
+			slowestByte = 0
 		}
 		storage, _, err := (&Place{Destination: at(endpoint)}).whole()
 		if err != nil {
@@ -92,6 +94,27 @@ func TestStores_WrongCredentialsTakeOneRequest(t *testing.T) {
 			if n := requests.Swap(0); n != 1 || !errors.Is(err, store.ErrCredentials) {
 				t.Errorf("%s: %s takes %d requests, and ends with %v", provider, name, n, err)
 			}
+		}
+	}
+}
+
+func TestTryFor_NamesThrottling(t *testing.T) {
+	var group sync.WaitGroup
+	defer group.Wait()
+	for throttles, stores := range map[bool]map[string]store.Store{
+		true:  storesAnswering(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusTooManyRequests) }),
+		false: storesAnswering(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }),
+	} {
+		for provider, storage := range stores {
+			group.Go(func() {
+				err := TryFor(t.Context(), 3*time.Second, func(ctx context.Context) error {
+					_, err := storage.List(ctx, "", nil)
+					return err
+				})
+				if !errors.Is(err, context.DeadlineExceeded) || strings.Contains(err.Error(), "throttling") != throttles {
+					t.Errorf("%s (throttles: %t): the error is %v", provider, throttles, err)
+				}
+			})
 		}
 	}
 }

@@ -14,6 +14,10 @@ import (
 // silenceLimit is how long a store may neither take nor send a byte. A whole transfer has no limit. Tests shorten it.
 var silenceLimit = time.Minute
 
+// slowestByte extends that limit for each byte that an upload has handed over. The kernel, a mesh or a proxy takes
+// megabytes at once, and we cannot see them move on. It allows for an uplink of 32 KiB/s.
+var slowestByte = time.Second / (32 << 10)
+
 // errSilent is a network error, so that the status gives the advice for an unreachable store.
 var errSilent = &net.OpError{Op: "read", Net: "tcp", Err: errors.New("the store has stopped responding")}
 
@@ -23,15 +27,18 @@ type watchdog struct {
 	cancel context.CancelCauseFunc
 	timer  *time.Timer
 	limit  time.Duration
+	// perByte is as slowestByte.
+	perByte time.Duration
 	// answered means that the response has begun. net/http may still read the request's body then.
 	answered atomic.Bool
-	// reading is held while that body is read.
+	// reading is held while that body is read, and sent counts its bytes.
 	reading sync.Mutex
+	sent    int64
 }
 
 // sendWatched sends a request that fails with errSilent if it, or a read of its response, makes no progress.
-func sendWatched(next http.RoundTripper, request *http.Request, limit time.Duration) (*http.Response, error) {
-	w := &watchdog{limit: limit}
+func sendWatched(next http.RoundTripper, request *http.Request, limit, perByte time.Duration) (*http.Response, error) {
+	w := &watchdog{limit: limit, perByte: perByte}
 	w.ctx, w.cancel = context.WithCancelCause(request.Context())
 	w.timer = time.AfterFunc(limit, func() { w.cancel(errSilent) })
 	watched := request.WithContext(w.ctx)
@@ -80,10 +87,13 @@ func (u watchedUpload) Read(b []byte) (int, error) {
 	if err := u.watchdog.ctx.Err(); err != nil {
 		return 0, err
 	}
+	n, err := u.ReadCloser.Read(b)
+	u.watchdog.sent += int64(n)
 	if !u.watchdog.answered.Load() {
-		u.watchdog.timer.Reset(u.watchdog.limit)
+		inTransit := time.Duration(u.watchdog.sent) * u.watchdog.perByte
+		u.watchdog.timer.Reset(u.watchdog.limit + inTransit)
 	}
-	return u.ReadCloser.Read(b)
+	return n, err
 }
 
 // watchedResponse does not count the time between reads, in which a restore may wait for its disk.

@@ -2,10 +2,14 @@ package driver
 
 import (
 	"bytes"
+	"context"
+	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -67,6 +71,28 @@ func asksToSlowDown(response *http.Response, answer []byte) bool {
 	}
 	serverBusy := response.Header.Get("X-Ms-Error-Code") == "ServerBusy"
 	return serverBusy || bytes.Contains(answer, []byte("<Code>SlowDown</Code>"))
+}
+
+// throttledKey is the context key of a flag that says whether the store's last answer was to slow down.
+type throttledKey struct{}
+
+func noteThrottling(ctx context.Context, response *http.Response, answer []byte) {
+	if throttled, wanted := ctx.Value(throttledKey{}).(*atomic.Bool); wanted {
+		throttled.Store(asksToSlowDown(response, answer))
+	}
+}
+
+// TryFor gives requests a timeout, and says in its error if the store was throttling them. The clients report only the
+// deadline, which looks like a network problem.
+func TryFor(ctx context.Context, timeout time.Duration, requests func(context.Context) error) error {
+	var throttled atomic.Bool
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, throttledKey{}, &throttled), timeout)
+	defer cancel()
+	err := requests(ctx)
+	if errors.Is(err, context.DeadlineExceeded) && throttled.Load() {
+		return fmt.Errorf("the store is throttling requests (SlowDown, ServerBusy or 429): %w", err)
+	}
+	return err
 }
 
 // spreadPause grows with the time that a request has waited, and is random, so that parallel reads do not return at

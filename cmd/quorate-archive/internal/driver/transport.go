@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
+	"runtime"
 	"sync/atomic"
 	"time"
 )
@@ -17,8 +18,8 @@ const maxAnswer = 64 << 20
 // transport is below the client of each provider, so that all of them treat a busy or silent store alike. It waits
 // while the store throttles, and ends a request that makes no progress.
 type transport struct {
-	next    http.RoundTripper
-	silence time.Duration
+	next             http.RoundTripper
+	silence, perByte time.Duration
 	// resends is how often a request is sent again after its connection broke or went silent. It is 0 for a client that
 	// does so by itself.
 	resends  int
@@ -26,7 +27,7 @@ type transport struct {
 }
 
 func newTransport(next http.RoundTripper, resends int) *transport {
-	return &transport{next: next, silence: silenceLimit, resends: resends}
+	return &transport{next: next, silence: silenceLimit, perByte: slowestByte, resends: resends}
 }
 
 // RoundTrip may send a request several times. That is safe because objects are written once, under unique names.
@@ -47,6 +48,7 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 		var pause time.Duration
 		switch {
 		case err == nil:
+			noteThrottling(request.Context(), response, answer)
 			pause = t.throttle.choosePause(response, answer, began, time.Now())
 		case connected.Load(): // a refused connection or a wrong certificate is a lasting error
 			resends--
@@ -73,7 +75,7 @@ func noteConnection(request *http.Request, connected *atomic.Bool) *http.Request
 // send makes one attempt. It reads the answer unless that is an object, so that a listing which breaks off fails like
 // a request, and is repeated.
 func (t *transport) send(request *http.Request) (_ *http.Response, answer []byte, _ error) {
-	response, err := sendWatched(t.next, request, t.silence)
+	response, err := sendWatched(t.next, request, t.silence, t.perByte)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -96,6 +98,9 @@ func hasBody(request *http.Request) bool { return request.Body != nil && request
 func makeRepeatable(request *http.Request) (*http.Request, error) {
 	if !hasBody(request) || request.GetBody != nil {
 		return request, nil
+	}
+	if request.ContentLength >= partBytes {
+		runtime.GC() // otherwise the copies of earlier parts add up to more than a small Pod's memory limit
 	}
 	var content bytes.Buffer
 	content.Grow(int(max(request.ContentLength, 0)) + bytes.MinRead)

@@ -1,11 +1,14 @@
 package driver
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -80,6 +83,59 @@ func TestTransport_Throttling(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// A buffer takes the whole upload at once, and the store answers when the last byte has arrived.
+func TestTransport_WaitsForBufferedUpload(t *testing.T) {
+	for name, tt := range map[string]struct {
+		size    int
+		arrives time.Duration
+		want    error
+	}{
+		"a part on a slow uplink": {size: partBytes, arrives: 9 * time.Minute},
+		"an unanswered part":      {size: partBytes, arrives: 10 * time.Minute, want: errSilent},
+		"an unanswered segment":   {size: 100 << 10, arrives: 65 * time.Second, want: errSilent},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				if err := uploadToBuffer(t, make([]byte, tt.size), tt.arrives); !errors.Is(err, tt.want) {
+					t.Errorf("the error is %v, want %v", err, tt.want)
+				}
+			})
+		})
+	}
+}
+
+// uploadToBuffer sends content that can be read only once, as the S3 client does.
+func uploadToBuffer(t *testing.T, content []byte, arrives time.Duration) error {
+	through := newTransport(roundTripper(func(r *http.Request) (*http.Response, error) {
+		if _, err := io.Copy(io.Discard, r.Body); err != nil {
+			return nil, err
+		}
+		return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, sleep(r.Context(), arrives)
+	}), 0)
+	response, err := through.RoundTrip(httptest.NewRequestWithContext(t.Context(), http.MethodPut, "/", bytes.NewReader(content)))
+	if err != nil {
+		return err
+	}
+	return response.Body.Close()
+}
+
+func TestTransport_CopiesOfPartsDoNotAddUp(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	part := make([]byte, partBytes)
+	var before, after runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&before)
+	for range 5 {
+		if err := uploadToBuffer(t, part, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	runtime.ReadMemStats(&after)
+	if after.HeapAlloc > before.HeapAlloc+3*partBytes {
+		t.Errorf("the heap has grown from %d to %d MiB", before.HeapAlloc>>20, after.HeapAlloc>>20)
 	}
 }
 
