@@ -45,8 +45,10 @@ func FuzzParse(f *testing.F) {
 	f.Add(`{"level":"fatal","msg":"failed to open","error":"bad \"page\"","size":3}`)
 	f.Add("2027-01-01T00:00:00Z\twarn\traft\tetcdserver/raft.go:12\tslow\t{\"took\": \"1s\"}\n")
 	f.Add(`vel":"fatal","msg":"cut at any byt`)
+	f.Add("\ta\t:0\t")
 	f.Fuzz(func(t *testing.T, text string) {
-		if line := Parse(text); len(line) > len(text)/4 {
+		const unnamed = 2 // a console line does not spell out the names of its level and message
+		if line := Parse(text); len(line) > unnamed+len(text)/4 {
 			t.Errorf("%q has %d fields", text, len(line))
 		}
 	})
