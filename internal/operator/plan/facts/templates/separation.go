@@ -40,8 +40,9 @@ func ColocatedVoter(c *state.Cluster) *state.Member {
 }
 
 // hasMovedApart reports whether the member is healthy with all of a spec that a colocated voter keeps unproven.
+// The dry run before a restart asks about a healthy member without its Pod.
 func hasMovedApart(c *state.Cluster, m state.Member) bool {
-	if m.Health != state.Healthy || !AnyColocated(c) || volumes.ClassMismatch(c, m.Volume) != "" {
+	if m.Pod == nil || m.Health != state.Healthy || !AnyColocated(c) || volumes.ClassMismatch(c, m.Volume) != "" {
 		return false
 	}
 	d := Difference(c, m, c.Version())
