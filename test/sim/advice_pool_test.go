@@ -2,6 +2,7 @@ package sim
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
@@ -95,4 +96,39 @@ func TestSeparation_HeldByEarlierRelease(t *testing.T) {
 		}
 	}
 	p.shows("10 minutes to add one")
+}
+
+func TestSeparation_UnrelatedEditsGetNoAttempt(t *testing.T) {
+	p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
+	p.edit(requireNodes)
+	p.wait(15 * time.Minute)
+	p.restart(0)
+	for _, value := range []string{"1", "2"} {
+		p.edit(func(s *v1alpha1.EtcdClusterSpec) {
+			s.PodTemplate.Spec.Tolerations = []corev1.Toleration{{Key: "example.com/other", Value: value}}
+		})
+		p.wait(5 * time.Minute)
+		if serving := len(p.servingPods()); serving != 3 {
+			t.Fatalf("%d members serve after edit %s, want 3", serving, value)
+		}
+		p.shows("10 minutes to add one")
+	}
+	p.startAutoscaler(atMinimum)
+	p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate = nil }, spreadOver(corev1.LabelHostname))
+	p.rest() // another rule gets its own attempt
+}
+
+func TestSeparation_MembersRestartWhileItIsHeld(t *testing.T) {
+	p := poolAtRest(t, localIn("ab"), 3, defaultPlacement)
+	p.edit(requireNodes)
+	p.wait(time.Minute)
+	before := p.servingPods()
+	p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("2026-01-01T01:00:00Z") })
+	p.await("all members have restarted", func() bool {
+		serving := p.servingPods()
+		isOld := func(pod *corev1.Pod) bool {
+			return slices.ContainsFunc(before, func(old *corev1.Pod) bool { return old.UID == pod.UID })
+		}
+		return len(serving) == 3 && !slices.ContainsFunc(serving, isOld)
+	})
 }

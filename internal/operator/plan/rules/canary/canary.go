@@ -106,7 +106,7 @@ func chooseCanaries(w *planner.Planner) {
 	if hash := specHash(c); canaries.Spec != hash {
 		*canaries = state.Canaries{
 			Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now, InOutage: editedInOutage(c),
-			AwaitsNode: templates.AnyColocated(c),
+			AwaitsNode: mayAskForNode(c), NoNodeFor: canaries.NoNodeFor,
 		}
 	}
 	if canaries.InOutage && c.Etcd.Serving {
@@ -168,6 +168,9 @@ func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 		}
 		remaining = slices.DeleteFunc(remaining, func(name string) bool { return name == f.name })
 		canaries.Failure = &reasons.Waits(c.Now, []reasons.Problem{f.problem.Within(0)}, nil)[0]
+		if f.problem.Reason == reasons.Unschedulable.Reason && templates.AnyColocated(c) {
+			canaries.NoNodeFor = separationHash(c)
+		}
 	}
 	if len(remaining) < len(canaries.Members) && !canaries.Rescued {
 		canaries.Failures++

@@ -1,13 +1,32 @@
 package canary
 
 import (
+	"encoding/json"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
+
+// mayAskForNode reports whether an edited spec needs a new node, and has not had its attempt. In a pool that adds none,
+// every unrelated edit would otherwise stop a member for ten minutes.
+func mayAskForNode(c *state.Cluster) bool {
+	return templates.AnyColocated(c) && c.Latch.Canaries.NoNodeFor != separationHash(c)
+}
+
+// separationHash identifies an attempt to move the members apart. Other rules or a requested restart begin a new one.
+func separationHash(c *state.Cluster) string {
+	rules, err := json.Marshal(member.Separation(c.Object))
+	if err != nil {
+		panic(err) // API types can always be encoded
+	}
+	return member.TemplateHash(string(rules) + ptr.Deref(c.Object.Spec.RestartedAt, ""))
+}
 
 // reportAwaitedNode says how long a canary is left pending, so that an autoscaler can add a node for it.
 func reportAwaitedNode(w *planner.Planner) {
