@@ -29,6 +29,10 @@ func (w *advised) checkNotice(cause *reasons.Cause, words string) {
 	if !listed || !calm || !strings.Contains(action.Message, cause.Reason) {
 		w.t.Errorf("want a Ready cluster with the notice %s about %q:\n%s", cause.Reason, words, describeStatus(c))
 	}
+	progressing := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionProgressing)
+	if progressing.Status != metav1.ConditionFalse || !strings.Contains(progressing.Message, words) {
+		w.t.Errorf("Progressing should be False and mention %q, for earlier plugins: %+v", words, progressing)
+	}
 	shown := plugin.Build(plugin.Known{Time: w.now, Clusters: []v1alpha1.EtcdCluster{*c}}).Clusters[0]
 	if text := shown.Text(w.now, 0); !says(text, words) || shown.Advice != plugin.NothingUrgent {
 		w.t.Errorf("the plugin should show %q, and nothing urgent:\n%s", words, text)

@@ -51,7 +51,7 @@ type Problem struct {
 type Kind int
 
 const (
-	// KindWarning shows only in status.waits and ActionRequired. The cluster can still be Ready.
+	// KindWarning shows in status.waits and ActionRequired, and a notice also in Progressing. The cluster can be Ready.
 	KindWarning Kind = iota
 	// KindBlocker is what the operator waits for. The first one is the reason of Ready and Progressing.
 	KindBlocker
@@ -184,6 +184,11 @@ func (l Problems) Warnings() Problems { return l.ofKind(KindWarning) }
 
 // Notes returns the problems of that kind.
 func (l Problems) Notes() Problems { return l.ofKind(KindNote) }
+
+// Notices returns the warnings that never require action.
+func (l Problems) Notices() Problems {
+	return slices.DeleteFunc(l.Warnings(), func(p Problem) bool { return Of(p.Reason).GracePeriod != never })
+}
 
 func (l Problems) ofKind(kind Kind) Problems {
 	var list Problems

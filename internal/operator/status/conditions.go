@@ -183,6 +183,9 @@ func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 	inProgress := slices.IndexFunc(notes, func(p reasons.Problem) bool {
 		return p.Reason != v1alpha1.ReasonAsSpecified && !p.Resting
 	})
+	if len(blockers) == 0 && d.Step == nil {
+		notes = append(notes, noticesAsNotes(problems)...)
+	}
 	var sentences []string
 	switch {
 	case len(blockers) > 0:
@@ -201,6 +204,15 @@ func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 	}
 	cond.Message = cmp.Or(joinMessages(sentences, slices.Concat(blockers, notes)), cond.Message)
 	return cond
+}
+
+// noticesAsNotes repeats the notices of status.waits for Progressing, where earlier plugins and scripts read them.
+func noticesAsNotes(problems reasons.Problems) reasons.Problems {
+	var notes reasons.Problems
+	for _, p := range problems.Notices() {
+		notes = append(notes, reasons.Note(v1alpha1.ReasonAsSpecified, state.Truncate(p.Message, MaxMessage/2)))
+	}
+	return notes
 }
 
 // degraded reports unplanned failures. A member that restarts or leaves as planned does not count, unless it takes too
