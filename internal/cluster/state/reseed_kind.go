@@ -96,12 +96,17 @@ func (k ReseedKind) Traits() Traits { return traits[k] }
 // FetchesData reports whether r is a restore or a takeover; see Traits.
 func (r *Reseed) FetchesData() bool { return r.Kind().Traits().FetchesData }
 
+// MayStartEmpty reports whether r is a restore with ifEmpty: Start.
+func (r *Reseed) MayStartEmpty() bool {
+	return r.Kind() == KindRestore && r.Restore.Asked.StartsIfEmpty()
+}
+
 // Words returns the wording that fits r.
 func (r *Reseed) Words() Words {
 	if r.Kind() == KindTakeover && r.Takeover.Trial == nil {
 		return TrialWords
 	}
-	if r.Kind() == KindRestore && r.Restore.Asked.StartsIfEmpty() {
+	if r.MayStartEmpty() {
 		return firstStartWords()
 	}
 	return r.Kind().Traits().Words

@@ -144,6 +144,8 @@ type (
 		// Size of the volume, and what it records as state.Volume.SizeInSpec, in bytes; 0 stands for what the spec says.
 		Size       int64
 		SizeInSpec int64
+		// MayStartEmpty means that there may be no backup to copy. It changes only the description.
+		MayStartEmpty bool
 	}
 	// ChooseRestoreVersion records the etcd release that suits the backup of the restore that is underway.
 	ChooseRestoreVersion struct{ Version string }
@@ -176,9 +178,14 @@ func (s DeleteHelper) String() string  { return "delete Pod " + s.Name }
 func (s BeginRecovery) String() string {
 	return (&state.Reseed{Restore: s.Restore}).Words().Begin
 }
-func (s Salvage) String() string { return "copy the data to the new PVC " + s.Volume }
+func (s Salvage) String() string {
+	if s.MayStartEmpty {
+		return "prepare the new PVC " + s.Volume + ", from a backup if there is one"
+	}
+	return "copy the data to the new PVC " + s.Volume
+}
 func (s RecordSalvaged) String() string {
-	return "record that PVC " + s.Volume + " holds the data"
+	return "record that PVC " + s.Volume + " is ready"
 }
 func (s SwitchCluster) String() string {
 	if s.Empty {

@@ -46,7 +46,7 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		w.Propose(planner.Creation, steps.Salvage{
-			ReseedID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
+			ReseedID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec, MayStartEmpty: r.MayStartEmpty(),
 		}, words.Activity, words.Asked)
 	case s.Report != nil && s.Report.QuorumLossID == r.ID():
 		record := steps.RecordSalvaged{Volume: volume, ClusterID: in.ClusterID, Authentication: s.Authentication}

@@ -39,7 +39,7 @@ func FormCluster(w *planner.Planner) {
 			metadata.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(planner.Everything))
 	case c.Latch == nil && c.Object.Spec.Restore != nil:
 		w.Propose(planner.Creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
-			"the data of spec.restore needs a cluster to be restored into")
+			"this cluster is new, and its members wait for spec.restore")
 	case c.Latch == nil:
 		w.Propose(planner.Creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
 			"this cluster is new")
