@@ -144,13 +144,37 @@ func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {
 	}
 }
 
+func operatorRestarts(p *nodePool) { p.restart(0) }
+
+func TestOutcomes_OperatorRestartsDuringTheWait(t *testing.T) {
+	s := situation{
+		hardware: zonal("abc"), replicas: 3, spec: requireNodes,
+		events: timeline{0: nodeHangs, 20: operatorRestarts, 40: operatorRestarts},
+	}
+	if got := s.play(t, atMinimum); got.asked != "MemberLost" || got.askedAt < 45 || got.askedAt > 47 || got.ready > 75 {
+		t.Errorf("got %+v, want a request for action after 45 minutes, and a replacement 30 after the last restart", got)
+	}
+}
+
 func TestOutcomes_DownZoneShrinksToTheMembersNode(t *testing.T) {
 	deleteOther := func(p *nodePool) { p.destroyNode("node-3") }
 	s := situation{
-		hardware: zonal("abcA"), replicas: 3, spec: requireZones, events: timeline{0: zoneFails("a"), 20: deleteOther, 60: zoneReturns},
+		hardware: zonal("abcA"), replicas: 3, spec: requireZones,
+		events: timeline{0: zoneFails("a"), 20: deleteOther, 25: operatorRestarts, 60: zoneReturns},
 	}
 	if got := s.play(t, fixedSize); got.removed > 0 || got.ready > 62 {
 		t.Errorf("got %+v, want the same member back with its zone", got)
+	}
+}
+
+func TestOutcomes_ZoneReturnsWithoutTheMembersNode(t *testing.T) {
+	othersReturn := func(p *nodePool) {
+		p.soldOut["a"] = false
+		p.kube.powerOn("node-3")
+	}
+	s := situation{hardware: zonal("abcA"), replicas: 3, spec: requireZones, events: timeline{0: zoneFails("a"), 10: othersReturn}}
+	if got := s.play(t, atMinimum); got.removed != 1 || got.ready > 45 {
+		t.Errorf("got %+v, want the member replaced like that of any hung node", got)
 	}
 }
 

@@ -48,8 +48,6 @@ type Cluster struct {
 	NoRoom bool
 	// NoSpareVolume reports whether, besides, the PersistentVolumes are hand-made and none is known to be free.
 	NoSpareVolume bool
-	// DownZones are the members' zones that were seen to be down, and have had no ready node since.
-	DownZones []string
 	// Spare is a node that could run a member and has none. It is only looked up when there is a CrowdedNode.
 	Spare string
 	// Movable are the members on the CrowdedNode whose volumes can be attached to Spare.

@@ -243,6 +243,8 @@ type NodeDrain struct {
 	Cordoned bool
 	// Stopped reports whether its kubelet had stopped the member, which has had no node since.
 	Stopped bool
+	// ZoneDown reports whether the node's whole zone was down, and has had no ready node since.
+	ZoneDown bool
 }
 
 // Rebound reports whether the PVC is no longer bound to the PersistentVolume that it recorded, so its data may be an

@@ -36,7 +36,6 @@ type clusterMemory struct {
 	snapshot      snapshot
 	snapshotSince time.Time
 
-	downZones    []string
 	versionStall state.VersionStall
 	cleanStops   memory.PerObject[types.UID] // by the name of the Pod
 }

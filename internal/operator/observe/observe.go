@@ -170,9 +170,5 @@ func (o *Observer) readDetails(ctx context.Context, reader client.Reader, c *sta
 	if err := o.readSource(ctx, c); err != nil || !o.Nodes {
 		return err
 	}
-	if err := o.readPlaces(ctx, reader, c); err != nil {
-		return err
-	}
-	o.recallDownZones(c)
-	return nil
+	return o.readPlaces(ctx, reader, c)
 }

@@ -39,19 +39,6 @@ func (o *Observer) readReplacementRoom(ctx context.Context, reader client.Reader
 	return err
 }
 
-// recallDownZones keeps a zone down while its Nodes are deleted, until its last one would look like a hung node.
-func (o *Observer) recallDownZones(c *state.Cluster) {
-	mem := o.memoryOf(c)
-	for _, m := range c.Members {
-		zone := c.Nodes[m.NodeName()].Zone
-		_, ready := c.CountNodesIn(zone)
-		if c.ZoneIsDown(zone) || (ready == 0 && slices.Contains(mem.downZones, zone)) {
-			c.DownZones = append(c.DownZones, zone)
-		}
-	}
-	mem.downZones = c.DownZones
-}
-
 func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.Cluster) (bool, error) {
 	nodes, err := o.listNodes(ctx, reader, c)
 	if err != nil {

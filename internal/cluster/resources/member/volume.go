@@ -113,6 +113,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	}
 	v.NodeDrain = state.NodeDrain{
 		Cordoned: r.Flag(metadata.AnnotationCordoned), Stopped: r.Flag(metadata.AnnotationStopped),
+		ZoneDown: r.Flag(metadata.AnnotationZoneDown),
 	}
 	readSize(pvc, &v)
 	v.SlowRestart = metadata.BackoffIn(pvc.Annotations, metadata.AnnotationSlowRestart)
@@ -165,10 +166,11 @@ func RecordPlacement(pvc *corev1.PersistentVolumeClaim, pvName, node string) {
 	}
 }
 
-// RecordDrain records what was known about the member's node while that was ready.
+// RecordDrain records what is known about the member's node, and may not be visible later.
 func RecordDrain(pvc *corev1.PersistentVolumeClaim, d state.NodeDrain) {
 	metadata.SetFlag(pvc, metadata.AnnotationCordoned, d.Cordoned)
 	metadata.SetFlag(pvc, metadata.AnnotationStopped, d.Stopped)
+	metadata.SetFlag(pvc, metadata.AnnotationZoneDown, d.ZoneDown)
 }
 
 // RecordVersion records the etcd version that is about to run on the volume.

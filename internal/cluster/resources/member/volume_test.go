@@ -208,13 +208,15 @@ func TestRecordDrain_RoundTrip(t *testing.T) {
 	pvc := Volume(c, state.Incarnation{
 		MemberID: 1, Generation: 1, Token: "token", Size: 1, Version: "3.6.17", PeerURL: metadata.PeerURL(c, 0),
 	})
-	for _, want := range []state.NodeDrain{{Cordoned: true}, {Stopped: true}, {}} {
+	for _, want := range []state.NodeDrain{{Cordoned: true}, {Stopped: true}, {ZoneDown: true}, {}} {
 		RecordDrain(pvc, want)
 		if v, err := ParseVolume(c.Name, pvc); err != nil || v.NodeDrain != want {
 			t.Errorf("read %+v (%v), want %+v", v.NodeDrain, err, want)
 		}
 		_, cordoned := pvc.Annotations["quorate.dev/cordoned"]
-		if _, stopped := pvc.Annotations["quorate.dev/stopped"]; cordoned != want.Cordoned || stopped != want.Stopped {
+		_, stopped := pvc.Annotations["quorate.dev/stopped"]
+		_, zoneDown := pvc.Annotations["quorate.dev/zone-down"]
+		if cordoned != want.Cordoned || stopped != want.Stopped || zoneDown != want.ZoneDown {
 			t.Errorf("%+v is stored as %v", want, pvc.Annotations)
 		}
 	}

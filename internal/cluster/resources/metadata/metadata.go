@@ -98,9 +98,11 @@ const (
 	AnnotationAuthentication      = "quorate.dev/authentication"
 	AnnotationSealedAfter         = "quorate.dev/sealed-after"
 	AnnotationRetiring            = "quorate.dev/retiring"
-	// AnnotationCordoned and AnnotationStopped on a PVC describe the node in AnnotationNode; see state.NodeDrain.
+	// AnnotationCordoned, AnnotationStopped and AnnotationZoneDown on a PVC describe the node in AnnotationNode; see
+	// state.NodeDrain.
 	AnnotationCordoned = "quorate.dev/cordoned"
 	AnnotationStopped  = "quorate.dev/stopped"
+	AnnotationZoneDown = "quorate.dev/zone-down"
 	// AnnotationWithdrawn on a Pod is when it was taken out of the Services because its member is about to be removed.
 	AnnotationWithdrawn = "quorate.dev/withdrawn"
 	// AnnotationCountHeld on a Pod means that it has another snapshot-count than the spec asked for.

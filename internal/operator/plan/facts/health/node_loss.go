@@ -104,8 +104,7 @@ func isKept(c *state.Cluster, m state.Member) bool {
 // would take any node there, and so has asked an autoscaler already.
 func zoneIsAway(c *state.Cluster, m state.Member) bool {
 	takesAnyNode := nodes.StopConfirmed(m) || c.Nodes[m.NodeName()].OutOfService || m.Volume.PV.NoNode()
-	wasDown := slices.Contains(c.DownZones, c.Nodes[m.NodeName()].Zone)
-	return nodes.ZoneIsDown(c, m) || wasDown || takesAnyNode
+	return nodes.ZoneOutageLasts(c, m) || takesAnyNode
 }
 
 // NodeGrace is how long after its creation the pending Pod of a voter needs no administrator, because its node is in

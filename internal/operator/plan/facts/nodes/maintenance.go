@@ -31,6 +31,15 @@ func ZoneIsDown(c *state.Cluster, m state.Member) bool {
 	return !own.OutOfService && c.ZoneIsDown(own.Zone)
 }
 
+// ZoneOutageLasts reports whether the member's zone is down, or was and has had no ready node since. A cloud deletes
+// the Nodes of such a zone, and the last one would look like a hung node.
+func ZoneOutageLasts(c *state.Cluster, m state.Member) bool {
+	zone := c.Nodes[m.NodeName()].Zone
+	_, ready := c.CountNodesIn(zone)
+	wasDown := m.Volume != nil && m.Volume.NodeDrain.ZoneDown
+	return c.ZoneIsDown(zone) || (wasDown && ready == 0)
+}
+
 // StopConfirmed reports whether the member is known not to run on its last node. A Pod that is not pinned was created
 // while that node was ready, so its kubelet had stopped the Pod before it.
 func StopConfirmed(m state.Member) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -134,5 +135,6 @@ func drainRecord(c *state.Cluster, m state.Member) (steps.RecordDrain, bool) {
 		drain.Cordoned, drain.Stopped = n.Unschedulable, drain.Stopped || (staysAway && m.Peer != state.PeerActive)
 	}
 	drain.Stopped = drain.Stopped && !placed
+	drain.ZoneDown = m.Health != state.Healthy && nodes.ZoneOutageLasts(c, m)
 	return steps.RecordDrain{Volume: m.Volume.Name, NodeDrain: drain}, drain != m.Volume.NodeDrain
 }

@@ -94,6 +94,7 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 	}
 	if l.Pending(c) && health.ReplacedWithoutRoom(c, m) {
 		what += ". No existing node could run a new member"
+		reportProlongedWait(w, m, what)
 	}
 	w.ExcuseUntil(l.CountsAt)
 	p := reasons.AwaitedMember.With(what).About(m.Name)
@@ -111,6 +112,22 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(notReplaced).Do(keptAdvice(c, m)))
 	default:
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).Then(notReplaced))
+	}
+}
+
+// waitOverrun is how much longer than planned the wait for room may take. A pending new member would get as long.
+const waitOverrun = 15 * time.Minute
+
+// reportProlongedWait asks for action if the wait for room keeps starting over, as it does with each restart of the
+// operator. Only the status remembers when it began, which is good enough for a report, but not for a removal.
+func reportProlongedWait(w *planner.Planner, m state.Member, what string) {
+	c := w.Cluster
+	wait := c.Reported(reasons.AwaitedMember.Reason)
+	if wait == nil || wait.Since == nil || m.Peer == state.PeerActive {
+		return
+	}
+	if c.Now.Sub(wait.Since.Time) >= member.RepairAfterMaintenance(c.Object)+waitOverrun {
+		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Do(keptAdvice(c, m)))
 	}
 }
 
