@@ -4,11 +4,9 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -35,79 +33,90 @@ type HelmRelease struct {
 // ParseRelease reads the Secret in which Helm 3 and 4 store one revision, as JSON in gzip in base64
 // (helm.sh/helm, pkg/storage/driver/util.go).
 func ParseRelease(secret *corev1.Secret) (HelmRelease, error) {
-	var release struct {
-		Name  string     `json:"name"`
-		Hooks hookSearch `json:"hooks"`
-	}
+	var release HelmRelease
 	text, err := unpackRelease(secret.Data["release"])
 	if err == nil {
-		err = json.Unmarshal(text, &release)
+		release, err = decodeRelease(text)
 	}
 	if err != nil {
 		return HelmRelease{}, fmt.Errorf("decode the Helm release in Secret %s: %w", secret.Name, err)
 	}
-	return HelmRelease{
-		Name: reasons.Shorten(release.Name, maxName), Hook: reasons.Shorten(release.Hooks.found, maxName),
-	}, nil
+	return release, nil
 }
 
+// unpackRelease measures the text first, because a buffer that grows would take twice the memory.
 func unpackRelease(packed []byte) ([]byte, error) {
-	unpacked, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(packed)))
+	unpacked, err := openRelease(packed)
 	if err != nil {
 		return nil, err
 	}
-	text, err := io.ReadAll(io.LimitReader(unpacked, maxRelease+1))
-	switch {
-	case err != nil:
+	size, err := io.Copy(io.Discard, io.LimitReader(unpacked, maxRelease+1))
+	if err != nil {
 		return nil, err
-	case len(text) > maxRelease:
-		return nil, fmt.Errorf("it has more than %d MiB", maxRelease>>20)
-	case !utf8.Valid(text): // Helm writes none, and decoding would triple each invalid byte
-		return nil, errors.New("it is not UTF-8")
-	default:
-		return text, nil
 	}
+	if size > maxRelease {
+		return nil, fmt.Errorf("it exceeds the limit of %d MiB", maxRelease>>20)
+	}
+	unpacked, err = openRelease(packed)
+	if err != nil {
+		return nil, err
+	}
+	text := make([]byte, size)
+	_, err = io.ReadFull(unpacked, text)
+	return text, err
 }
 
-// hookSearch decodes a list of hooks one at a time, and keeps only the name of the first that removes members.
-type hookSearch struct {
-	found    string
-	searched bool
+func openRelease(packed []byte) (*gzip.Reader, error) {
+	return gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(packed)))
 }
 
-// UnmarshalJSON implements json.Unmarshaler.
-func (s *hookSearch) UnmarshalJSON(list []byte) error {
-	if s.searched {
-		return errors.New("it has several lists of hooks")
+func decodeRelease(text []byte) (HelmRelease, error) {
+	if !utf8.Valid(text) { // decoding would triple each invalid byte
+		return HelmRelease{}, errors.New("it is not UTF-8")
 	}
-	s.searched = true
-	hooks := json.NewDecoder(bytes.NewReader(list))
-	if _, err := hooks.Token(); err != nil {
-		return err
+	if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
+		return HelmRelease{}, errors.New("it is not a JSON object")
 	}
-	for seen := 0; s.found == "" && hooks.More(); seen++ {
-		if seen == maxHooks {
-			return fmt.Errorf("it has more than %d hooks", maxHooks)
+	fields := findFields(text, "name", "hooks")
+	name, err := decodeString(fields["name"])
+	if err != nil {
+		return HelmRelease{}, err
+	}
+	hook, err := findRemovingHook(fields["hooks"])
+	return HelmRelease{Name: reasons.Shorten(name, maxName), Hook: reasons.Shorten(hook, maxName)}, err
+}
+
+// findRemovingHook returns the name of the first hook that removes members after the installation; empty if none does.
+func findRemovingHook(hooks []byte) (string, error) {
+	seen := 0
+	for hook := range splitJSON(hooks) {
+		seen++
+		if seen > maxHooks {
+			return "", fmt.Errorf("it exceeds the limit of %d hooks", maxHooks)
 		}
-		var h hook
-		if err := hooks.Decode(&h); err != nil {
-			return err
+		fields := findFields(hook, "name", "manifest", "events")
+		if !runsAgain(fields["events"]) {
+			continue
 		}
-		if slices.ContainsFunc(h.Events[:], runsAgain) && removesMembers(h.Manifest) {
-			s.found = h.Name
+		manifest, err := decodeString(fields["manifest"])
+		if err != nil {
+			return "", err
+		}
+		if removesMembers(manifest) {
+			return decodeString(fields["name"])
 		}
 	}
-	return nil
+	return "", nil
 }
 
-type hook struct {
-	Name     string `json:"name"`
-	Manifest string `json:"manifest"`
-	// Events is an array, so that decoding drops any further ones. Helm has nine.
-	Events [32]string `json:"events"`
+func runsAgain(events []byte) bool {
+	for event := range splitJSON(events) {
+		if !bytes.HasSuffix(event, []byte(`-install"`)) {
+			return true
+		}
+	}
+	return false
 }
-
-func runsAgain(event string) bool { return event != "" && !strings.HasSuffix(event, "-install") }
 
 // removesMembers reports whether a hook's manifest runs Bitnami's script, or has the words "member remove" in a command
 // or a list of arguments. A regular expression would take seconds for the largest manifest.

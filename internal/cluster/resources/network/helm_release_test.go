@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -47,10 +49,19 @@ func TestParseRelease(t *testing.T) {
 			release: func() string { return `{"hooks": [{"events": [` + fill(`"",`) + `""]}, ` + removingHook + `]}` },
 			hook:    "job",
 		},
-		"millions of hooks": {release: func() string { return `{"hooks": [` + fill("{},") + `{}]}` }, wrong: "10000 hooks"},
-		"several lists":     {release: func() string { return `{"hooks": [], "hooks": []}` }, wrong: "several lists"},
-		"invalid UTF-8":     {release: func() string { return `{"name": "` + fill("\xff") + `"}` }, wrong: "UTF-8"},
-		"too large":         {release: func() string { return fill(" ") + fill(" ") + `{}` }, wrong: "32 MiB"},
+		"millions of hooks":  {release: func() string { return `{"hooks": [` + fill("{},") + `{}]}` }, wrong: "10000 hooks"},
+		"millions of lists":  {release: func() string { return `{` + fill(`"hooks":[],`) + `"hooks": [` + removingHook + `]}` }, hook: "job"},
+		"millions of fields": {release: func() string { return `{"hooks": [{` + fill(`"name":0,`) + `"name": ""}]}` }},
+		"a large hook": {
+			release: func() string {
+				return `{"hooks": [` + strings.Replace(removingHook, "etcdctl", fill(`member\n`), 1) + `]}`
+			},
+			hook: "job",
+		},
+		"a long name":   {release: func() string { return `{"name": "` + fill(`name\n`) + `"}` }},
+		"no JSON":       {release: func() string { return "name: shop" }, wrong: "JSON"},
+		"invalid UTF-8": {release: func() string { return `{"name": "` + fill("\xff") + `"}` }, wrong: "UTF-8"},
+		"too large":     {release: func() string { return fill(" ") + fill(" ") + `{}` }, wrong: "32 MiB"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			secret := releaseSecret(t, tc.release())
@@ -64,7 +75,7 @@ func TestParseRelease(t *testing.T) {
 			if release.Hook != tc.hook {
 				t.Errorf("the hook is %q, want %q", release.Hook, tc.hook)
 			}
-			if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 8*maxRelease {
+			if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 3*maxRelease+4<<20 {
 				t.Errorf("it allocated %d MiB, including garbage", allocated>>20)
 			}
 		})
@@ -75,14 +86,34 @@ func FuzzHookSearch(f *testing.F) {
 	for _, text := range []string{
 		`[{"events": ["post-install"]}, ` + removingHook + `]`, `null`, "/scripts/etcd/preupgrade.sh", "- member\n- remove",
 		`["member", "remove"]`, "remember remove", "member removed", "memberremove", "member member remove",
+		` [ 1, "]\\", {"a\"": [[], ":"]} ] `, `{"chart": {"name": "a"}, "b": "name", "name": "c,"}`, `["\`,
 	} {
 		f.Add(text)
 	}
 	removes := regexp.MustCompile(`etcd/preupgrade\.sh|\bmember[\s"',-]+remove\b`)
 	f.Fuzz(func(t *testing.T, text string) {
-		_ = new(hookSearch).UnmarshalJSON([]byte(text)) // it must not panic
+		_, _ = findRemovingHook([]byte(text)) // it must not panic
+		checkSplit(t, []byte(text))
 		if got, want := removesMembers(text), removes.MatchString(text); got != want {
 			t.Errorf("%q removes members: got %t, want %t", text, got, want)
 		}
 	})
+}
+
+// checkSplit compares splitJSON and findFields with encoding/json.
+func checkSplit(t *testing.T, text []byte) {
+	t.Helper()
+	var list []json.RawMessage
+	if json.Unmarshal(text, &list) == nil {
+		got := slices.Collect(splitJSON(text))
+		if !slices.EqualFunc(got, list, func(a []byte, b json.RawMessage) bool { return bytes.Equal(a, b) }) {
+			t.Errorf("%s has the elements %q, want %q", text, got, list)
+		}
+	}
+	var object map[string]json.RawMessage
+	if json.Unmarshal(text, &object) == nil && !bytes.Contains(text, []byte(`\u`)) { // Helm escapes no letters
+		if got := findFields(text, "name")["name"]; !bytes.Equal(got, object["name"]) {
+			t.Errorf("%s has the name %s, want %s", text, got, object["name"])
+		}
+	}
 }
