@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -25,14 +26,13 @@ const (
 	maxEntries = 1000
 	// maxAuthEntries is for users, roles and permissions.
 	maxAuthEntries = 50_000
-	// maxEvents is more than the shortest deletions that fit into a watch fragment of etcd's default 2 MiB.
-	maxEvents = 150_000
 )
 
 // ErrAnswerTooLarge means that an answer was not decoded because it exceeds the limits.
 var ErrAnswerTooLarge = errors.New("the answer exceeds the operator's limit")
 
-// AnswerLimits are the options that make a connection enforce the limits.
+// AnswerLimits are the options that make a connection enforce the limits. A watch on such a connection gets only the
+// first event of each response.
 func AnswerLimits() []grpc.DialOption {
 	return []grpc.DialOption{
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxAnswer)),
@@ -67,7 +67,7 @@ func limitStream(ctx context.Context, description *grpc.StreamDesc, conn *grpc.C
 type limitedStream struct{ grpc.ClientStream }
 
 func (s limitedStream) RecvMsg(reply any) error {
-	return receiveLimited(reply, maxEvents, s.ClientStream.RecvMsg)
+	return receiveLimited(reply, maxEntries, s.ClientStream.RecvMsg)
 }
 
 // receiveLimited receives an answer into a message without fields, which keeps its bytes, and then decodes those.
@@ -89,10 +89,29 @@ func receiveLimited(reply any, entries int, receive func(raw any) error) error {
 }
 
 func decodeLimited(wire []byte, into proto.Message, entries int) error {
+	if _, is := into.(*etcdserverpb.WatchResponse); is {
+		wire = cutAfterFirstEvent(wire)
+	}
 	if subtractEntries(entries, wire, into.ProtoReflect().Descriptor()) < 0 {
 		return fmt.Errorf("%w of %d entries", ErrAnswerTooLarge, entries)
 	}
 	return proto.Unmarshal(wire, into)
+}
+
+// cutAfterFirstEvent shortens an encoded watch response, whose last field is its events. The deletion of a prefix can
+// have any number of them, and HashWrite needs one.
+func cutAfterFirstEvent(wire []byte) []byte {
+	const eventsField = 11 // api/etcdserverpb/rpc.proto
+	for end := 0; ; {
+		number, _, length := protowire.ConsumeField(wire[end:])
+		if length < 0 {
+			return wire
+		}
+		end += length
+		if number == eventsField {
+			return wire[:end]
+		}
+	}
 }
 
 // subtractEntries returns what is left of the budget after the entries of all lists in an encoded message. It stops

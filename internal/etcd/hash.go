@@ -53,8 +53,9 @@ func (c *memberClient) HashWrite(ctx context.Context, revision int64) (uint32, e
 		if r, err = stream.Recv(); r.GetCanceled() {
 			err = errRevisionGone
 		} else if events := r.GetEvents(); len(events) > 0 {
-			kv := events[0].Kv
-			return crc32.ChecksumIEEE(fmt.Appendf(nil, "%q %d %d %s", kv.Key, kv.CreateRevision, kv.Version, kv.Value)), nil
+			kv := events[0].GetKv() // another image may leave it out, and a panic here would stop the operator
+			write := fmt.Appendf(nil, "%q %d %d %s", kv.GetKey(), kv.GetCreateRevision(), kv.GetVersion(), kv.GetValue())
+			return crc32.ChecksumIEEE(write), nil
 		}
 	}
 	return 0, c.failed("read a revision", classify(err))
