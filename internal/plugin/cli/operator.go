@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -23,7 +24,8 @@ const OperatorNamespace = gather.OperatorNamespace
 
 // DeployedImage returns the image of the operator's Deployment. Any namespace can create a Deployment and a Lease that
 // look like the operator's, and the image may run with another namespace's Secrets. So the default namespace wins,
-// even if its operator is down. Without an operator there, all namespaces with a Lease must agree.
+// even if its operator is down. Next is an operator that runs in the current namespace, which has those Secrets anyway.
+// Otherwise, all namespaces with a Lease must agree.
 func (p *Plugin) DeployedImage(ctx context.Context) (string, error) {
 	image, errDefault := p.findImageIn(ctx, OperatorNamespace)
 	if image != "" {
@@ -32,6 +34,9 @@ func (p *Plugin) DeployedImage(ctx context.Context) (string, error) {
 	leases, err := p.Source.OperatorLeases(ctx)
 	if client.IgnoreNotFound(err) != nil && !gather.Forbidden(err) {
 		return "", errors.New(gather.Why(err))
+	}
+	if own := p.findOwnImage(ctx, leases); own != "" {
+		return own, nil
 	}
 	image, err = p.findAgreedImage(ctx, leases)
 	switch {
@@ -44,15 +49,34 @@ func (p *Plugin) DeployedImage(ctx context.Context) (string, error) {
 	}
 }
 
+// findOwnImage returns the image of an operator that runs in the current namespace; empty if none is found.
+func (p *Plugin) findOwnImage(ctx context.Context, leases []view.Operator) string {
+	for _, lease := range leases {
+		if lease.Namespace == p.Namespace && !lease.Silent(p.Source.Now()) {
+			image, _ := p.findImageIn(ctx, p.Namespace) // findAgreedImage reports the error
+			return image
+		}
+	}
+	return ""
+}
+
+// abandonedAfter is the age at which a Lease counts as left behind by a move. An operator that is down looks the same,
+// so it outlasts a restart, a node failure and the alert.
+const abandonedAfter = time.Hour
+
 // findAgreedImage returns the image that all operators with these Leases have; empty if none has a Deployment. A
-// namespace that cannot be read may hold the real operator, so it is an error.
+// namespace that cannot be read may hold the real operator, so it is an error, unless its Lease is abandoned.
 func (p *Plugin) findAgreedImage(ctx context.Context, leases []view.Operator) (string, error) {
 	images := sets.New[string]()
 	var candidates []string
+	var skipped error
 	for _, lease := range leases {
 		image, err := p.findImageIn(ctx, lease.Namespace)
-		if err != nil {
+		if err != nil && p.Source.Now().Sub(lease.Renewed) < abandonedAfter {
 			return "", err
+		}
+		if err != nil {
+			skipped = err
 		}
 		if image != "" {
 			images.Insert(image)
@@ -62,7 +86,10 @@ func (p *Plugin) findAgreedImage(ctx context.Context, leases []view.Operator) (s
 	if images.Len() > 1 {
 		return "", fmt.Errorf("several namespaces claim to run the operator: %s", strings.Join(candidates, ", "))
 	}
-	image, _ := images.PopAny()
+	image, found := images.PopAny()
+	if !found {
+		return "", skipped
+	}
 	return image, nil
 }
 
