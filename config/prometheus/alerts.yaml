@@ -150,7 +150,8 @@ spec:
       rules:
         - alert: QuorateArchiveOverdue
           # A hibernated cluster has no new writes to back up. Collectors may overwrite the label cluster, so it only
-          # counts for an older operator, which has no etcd_cluster.
+          # counts for an older operator, which has no etcd_cluster, and for an older monitor on OpenShift, which
+          # adds the namespace only to cluster.
           expr: |-
             max by (namespace, name) (
               time() - quorate_archive_recoverable_until_timestamp_seconds > 300 + 2 * quorate_archive_interval_seconds
@@ -159,6 +160,7 @@ spec:
               (
                 quorate_archive_info{etcd_cluster!=""}
                   or label_replace(quorate_archive_info{etcd_cluster=""}, "etcd_cluster", "$1", "cluster", "(.*)")
+                  or label_replace(quorate_archive_info{cluster=~".+/.+"}, "etcd_cluster", "$1", "cluster", "(.*)")
               ) and on (namespace, etcd_cluster)
                 label_replace(quorate_cluster_hibernated == 1, "etcd_cluster", "$1", "name", "(.*)")
             )
@@ -179,6 +181,7 @@ spec:
               (
                 quorate_archive_info{etcd_cluster!=""}
                   or label_replace(quorate_archive_info{etcd_cluster=""}, "etcd_cluster", "$1", "cluster", "(.*)")
+                  or label_replace(quorate_archive_info{cluster=~".+/.+"}, "etcd_cluster", "$1", "cluster", "(.*)")
               ) and on (namespace, etcd_cluster)
                 label_replace(quorate_cluster_hibernated == 1, "etcd_cluster", "$1", "name", "(.*)")
             ) or max by (namespace, name) (quorate_archive_condition{condition="Proven", status="False"})

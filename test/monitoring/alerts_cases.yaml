@@ -377,6 +377,29 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: awake}
             exp_annotations: {summary: 'Restore tests of EtcdArchive shop/awake are failing or overdue'}
+  - name: 'archives: an older monitor on OpenShift does not rewrite etcd_cluster'
+    interval: 1m
+    input_series:
+      - {series: 'quorate_cluster_hibernated{namespace="ops",name="shop/sleeper"}', values: '1x300'}
+      - {series: 'quorate_archive_info{namespace="ops",name="shop/asleep",cluster="shop/sleeper",etcd_cluster="sleeper"}', values: '1x300'}
+      - {series: 'quorate_archive_condition{namespace="ops",name="shop/asleep",condition="Archiving",status="False"}', values: '1x300'}
+      - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="ops",name="shop/asleep"}', values: '3600x300'}
+      - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="ops",name="shop/asleep"}', values: '0x300'}
+      - {series: 'quorate_archive_info{namespace="ops",name="shop/awake",cluster="shop/demo",etcd_cluster="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_condition{namespace="ops",name="shop/awake",condition="Archiving",status="False"}', values: '1x300'}
+      - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="ops",name="shop/awake"}', values: '3600x300'}
+      - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="ops",name="shop/awake"}', values: '0x300'}
+    alert_rule_test:
+      - eval_time: 4h
+        alertname: QuorateArchiveOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: ops, name: shop/awake}
+            exp_annotations: {summary: 'Backups of EtcdArchive ops/shop/awake are failing or late'}
+      - eval_time: 4h
+        alertname: QuorateArchiveUnproven
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: ops, name: shop/awake}
+            exp_annotations: {summary: 'Restore tests of EtcdArchive ops/shop/awake are failing or overdue'}
   - name: 'archives: one lacks moments for some time, one has an old gap, and one lacks nothing'
     interval: 1m
     input_series:
