@@ -7,6 +7,8 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
 // Reason returns a stable description of why a call failed. The error itself may contain ports and other values that
@@ -17,6 +19,8 @@ func Reason(err error) string {
 		return "request timed out"
 	case errors.Is(err, ErrAnswerTooLarge):
 		return ErrAnswerTooLarge.Error()
+	case errors.Is(err, metrics.ErrTooLarge):
+		return metrics.ErrTooLarge.Error()
 	case code == codes.Unavailable:
 		return "connection failed"
 	case Forbidden(err):

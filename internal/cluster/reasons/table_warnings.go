@@ -56,3 +56,15 @@ var (
 	FieldConcededUntilEdit = FieldConceded.variant("someone else keeps changing %s, so the operator leaves that until "+
 		"the next edit, because each revert would restart a Pod", FieldConceded.Action)
 )
+
+// Input from a namespace that the operator does without.
+var (
+	MetricsTooLarge = notice(Cause{
+		Reason:  "MetricsTooLarge",
+		Message: "the metrics exceed the operator's limit and count as unknown, which can delay a repair",
+	})
+	HelmReleaseUnreadable = notice(Cause{
+		Reason:  "HelmReleaseUnreadable",
+		Message: "a Helm hook that removes members may go unnoticed, because the operator cannot %s",
+	})
+)

@@ -27,6 +27,8 @@ type Alias struct {
 	DNSProbe bool
 	// Manager may change the membership through the Pod names. It is only looked up if there are any.
 	Manager MemberManager
+	// ReleaseErr says why its Helm release was not searched for a Manager; empty if it was, or if there is none.
+	ReleaseErr string
 }
 
 // MemberManager is a program that manages the members of a source, and would remove those that it does not know.

@@ -50,6 +50,8 @@ type Member struct {
 	ShutDown bool
 	// Links are the peers that it reports as connected; nil if its metrics were not read. See Etcd.LinksRead.
 	Links map[uint64]bool
+	// MetricsTooLarge reports whether the last metrics from its Pod exceeded the operator's limits.
+	MetricsTooLarge bool
 	// Hash is the hash of its data. It is nil except during a corruption alarm and for Cluster.ToCompare.
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.

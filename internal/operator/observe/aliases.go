@@ -82,7 +82,8 @@ func (o *Observer) readAlias(
 		if err != nil {
 			return a, err
 		}
-		a.Manager = network.ManagerOf(c.Object, &svc, release)
+		a.Manager = network.ManagerOf(c.Object, &svc, release.HelmRelease)
+		a.ReleaseErr = release.problem
 	}
 	if a.Foreign && (c.TookOver() || slices.Contains(c.AliasSlices, name)) {
 		err = o.readOtherEndpoints(ctx, c, &a)

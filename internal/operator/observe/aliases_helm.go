@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -24,27 +23,30 @@ type helmReleases map[string]knownRelease
 type knownRelease struct {
 	network.HelmRelease
 	secret types.UID
+	// problem is why it was not decoded; empty if it was.
+	problem string
 }
 
 // readRelease returns the latest revision of a Helm release. Helm stores a revision before it runs its hooks.
-func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name string) (network.HelmRelease, error) {
+func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name string) (knownRelease, error) {
 	latest, err := o.latestRevision(ctx, c, name)
 	if latest == nil {
-		return network.HelmRelease{}, err
+		return knownRelease{}, err
 	}
 	known := o.memoryOf(c).helmReleases
 	if known[name].secret == latest.UID {
-		return known[name].HelmRelease, nil
+		return known[name], nil
 	}
 	var secret corev1.Secret
 	if err := getObject(ctx, o.Live, c, latest.Name, &secret); err != nil {
-		return network.HelmRelease{}, fmt.Errorf("read Helm release %s: %w", name, err)
+		return knownRelease{}, fmt.Errorf("read Helm release %s: %w", name, err)
 	}
-	release, err := parseOneAtATime(&secret)
+	release := knownRelease{secret: latest.UID}
+	release.HelmRelease, err = parseOneAtATime(&secret)
 	if err != nil {
-		log.FromContext(ctx).Error(err, "Judging the Service by its labels instead")
+		release.problem = err.Error()
 	}
-	o.memoryOf(c).helmReleases = copyWith(known, name, knownRelease{release, latest.UID})
+	o.memoryOf(c).helmReleases = copyWith(known, name, release)
 	return release, nil
 }
 

@@ -29,6 +29,7 @@ type clusterMemory struct {
 	oomKills           oomKills
 	source             sourceMemory
 	helmReleases       helmReleases
+	oversizedMetrics   []types.UID // of Pods
 	hashes             hashing.Scheduler
 
 	leaderChecks, symptoms votersChecks

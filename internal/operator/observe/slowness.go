@@ -2,13 +2,18 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/usage"
+	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/internal/operator/slowness"
 )
 
@@ -27,11 +32,17 @@ func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 		history.Judge(c, o.Now())
 	}
 	history.Describe(c, o.Now())
+	for i, m := range c.Members {
+		c.Members[i].MetricsTooLarge = m.Pod != nil && slices.Contains(o.memoryOf(c).oversizedMetrics, m.Pod.UID)
+	}
 }
 
-// readLoads returns the voters' metrics by member ID, without those that cannot be read.
+// readLoads returns the voters' metrics by member ID, without those that cannot be read. It remembers the Pods
+// whose metrics are too large, until a reading succeeds.
 func (o *Observer) readLoads(ctx context.Context, c *state.Cluster) map[uint64]usage.Load {
 	loads := map[uint64]usage.Load{}
+	mem := o.memoryOf(c)
+	var oversized []types.UID
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for _, m := range c.Voters() {
@@ -41,14 +52,16 @@ func (o *Observer) readLoads(ctx context.Context, c *state.Cluster) map[uint64]u
 		wg.Go(func() {
 			address := net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort))
 			load, err := o.Prober.ReadLoad(ctx, address, m.ID)
-			logOversized(ctx, address, err)
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
 				loads[m.ID] = load
+			} else if errors.Is(err, metrics.ErrTooLarge) || slices.Contains(mem.oversizedMetrics, m.Pod.UID) {
+				oversized = append(oversized, m.Pod.UID)
 			}
 		})
 	}
 	wg.Wait()
+	mem.oversizedMetrics = oversized
 	return loads
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/cluster/usage"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/internal/operator/slowness"
 )
@@ -56,5 +57,39 @@ func TestTimedClient_CountsTheWaitOfTheStatus(t *testing.T) {
 	_, err := c.Status(t.Context())
 	if err = errors.Join(err, c.Read(t.Context())); err != nil || c.read != time.Second || c.reads != 3 {
 		t.Errorf("%d reads count as %s (%v)", c.reads, c.read, err)
+	}
+}
+
+func TestReadSlowness_RemembersOversizedMetrics(t *testing.T) {
+	c := statetest.Formed(3).Build()
+	m := &c.Members[1]
+	answers := map[uint64]error{}
+	o := &Observer{Now: func() time.Time { return c.Now }}
+	o.Prober = observetest.Prober{Load: func(_ context.Context, _ string, member uint64) (usage.Load, error) {
+		return usage.Load{}, answers[member]
+	}}
+	writeAndAnswer := func(err error) {
+		answers[m.ID] = err
+		m.Probe.Revision++
+	}
+	for _, step := range []struct {
+		name   string
+		change func()
+		want   bool
+	}{
+		{"at first", func() {}, false},
+		{"past the limit", func() { writeAndAnswer(metrics.ErrTooLarge) }, true},
+		{"between readings", func() {}, true},
+		{"after a timeout", func() { writeAndAnswer(context.DeadlineExceeded) }, true},
+		{"within the limit", func() { writeAndAnswer(nil) }, false},
+		{"past it again", func() { writeAndAnswer(metrics.ErrTooLarge) }, true},
+		{"in a new Pod", func() { m.Pod.UID = "new" }, false},
+	} {
+		step.change()
+		c.Now = c.Now.Add(time.Minute)
+		o.readSlowness(t.Context(), c)
+		if m.MetricsTooLarge != step.want || c.Members[0].MetricsTooLarge {
+			t.Errorf("%s: got %t, and %t for another member", step.name, m.MetricsTooLarge, c.Members[0].MetricsTooLarge)
+		}
 	}
 }

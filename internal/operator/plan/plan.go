@@ -205,6 +205,7 @@ var rules = []entry{
 	always(authentication.AwaitSpec),
 	always(slow.ReportMembers),
 	always(deadline.ReportNoProgress), // sees everything that the cluster waits for
+	alwaysCheck(settings.CheckIgnoredInput),
 
 	// What can last for months, and so must not displace any other note.
 	hint(certificates.CheckRenewedCA),
@@ -236,6 +237,13 @@ func always(evaluate func(*planner.Planner)) entry {
 // check only reports warnings and notes.
 func check(find func(*state.Cluster, planner.Reporter)) entry {
 	return checkIf(func(*planner.Planner) bool { return true }, find)
+}
+
+// alwaysCheck is a check that also runs after a rule has ended the evaluation, as before a takeover.
+func alwaysCheck(find func(*state.Cluster, planner.Reporter)) entry {
+	e := check(find)
+	e.always = true
+	return e
 }
 
 // hint is a check that is silent while the operator has something to do or to wait for.
