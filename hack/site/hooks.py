@@ -30,9 +30,10 @@ STUB_LINES = 10
 SEARCH_BOOST = {"": 2, "operate": 3, "runbooks/errors.md": 4, "develop": 0.001}
 
 PAGE_LINK = re.compile(r"\]\(([\w/-]+\.md)[#)]")
-LISTED_CODE = re.compile(r"(?ms)^( {2,3})```.*?^\1```$")
+# A code block, or an indented paragraph, with its indentation.
+BLOCK = re.compile(r"(?m)^( {0,3})```(?s:.*?)^\1```$|(?<=\n\n)( {2,3})\S.*(?:\n\2(?!```).+)*")
 FIELD = re.compile(r"<code>[\w.\[\]]{25,}</code>")
-WARNING = re.compile(r"(?m)^> \*\*Warning:\*\*\s*(.*\n(?:>.*\n)*)")
+WARNING = re.compile(r"(?m)^( *)> \*\*Warning:\*\*\s*(.*\n(?:\1>.*\n)*)")
 # A paragraph that is only a link to a manifest in the repository.
 LINKED_FILE = re.compile(r"(?m)(?<=\n\n)\[[^\]]+\]\((\.\./[\w./-]+\.yaml)\)$(?=\n\n|\n\Z)")
 # A field of the API reference, as hack/fields writes it.
@@ -94,9 +95,17 @@ def on_page_markdown(text, page, config, **_):
     if "\n## " not in text or page.file.src_uri == INDEX:
         page.meta["hide"] = ["toc"]
     text = LINKED_FILE.sub(lambda link: with_content(link, page), text)
-    text = WARNING.sub(lambda quote: "!!! warning\n" + re.sub(r"(?m)^>? ?(?=.)", "    ", quote[1]), text)
-    # A code block in a list needs four spaces here, but only the width of the list's marker on GitHub.
-    return LISTED_CODE.sub(lambda block: textwrap.indent(textwrap.dedent(block[0]), "    "), text)
+    return WARNING.sub(as_box, BLOCK.sub(indent_in_list, text))
+
+
+def indent_in_list(block: re.Match[str]) -> str:
+    """A block in a list needs four spaces here, but only the width of the list's marker on GitHub."""
+    return textwrap.indent(textwrap.dedent(block[0]), "    ") if block[1] or block[2] else block[0]
+
+
+def as_box(quote: re.Match[str]) -> str:
+    content = re.sub(r"(?m)^ *> ?", "", quote[2])
+    return textwrap.indent("!!! warning\n" + textwrap.indent(content, "    "), quote[1])
 
 
 def with_content(link, page):

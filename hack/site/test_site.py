@@ -58,6 +58,12 @@ class SiteTest(unittest.TestCase):
         self.assertGreater(boost["operate/backup/"], boost["runbooks/slow/"])
         self.assertGreater(boost["runbooks/slow/"], boost["develop/design/a/"])
 
+    def test_steps_keep_their_numbers(self) -> None:
+        steps = "1. Run:\n\n   ```sh\n   true\n   ```\n\n   A remark.\n\n   > **Warning:**\n   > Careful.\n\n2. Check.\n"
+        page = (self.build(addition=steps) / "operate/backup/index.html").read_text()
+        self.assertEqual(page.count("<ol>"), 1)
+        self.assertIn('class="admonition warning"', page)
+
     def test_fields_have_anchors(self):
         self.assertIn('id="EtcdUser.secrets.name"', (self.build() / "reference/spec/index.html").read_text())
 
