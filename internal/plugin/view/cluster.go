@@ -191,7 +191,7 @@ func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 		// Members that are not meant to run yet are not unhealthy.
 		c.Members = slices.DeleteFunc(c.Members, func(m Member) bool { return m.Node == "" })
 	}
-	c.Notes = notes(obj)
+	c.Notes = notes(obj, c.Message)
 	c.Archives = archives(k, obj)
 	c.Authentication, c.Users = permissions.HasAuthentication(obj), usersOf(k, obj)
 	c.Recent = recent(k, obj)

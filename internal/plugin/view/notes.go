@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,7 +19,7 @@ import (
 const maxRecent = 20
 
 // notes returns reminders of settings that are easy to forget, and the operator's notices.
-func notes(obj *v1alpha1.EtcdCluster) []string {
+func notes(obj *v1alpha1.EtcdCluster, headline string) []string {
 	var list []string
 	if ptr.Deref(obj.Spec.Paused, false) {
 		list = append(list, "paused: no repairs or certificate renewals until spec.paused is removed")
@@ -43,7 +44,8 @@ func notes(obj *v1alpha1.EtcdCluster) []string {
 			ptr.Deref(tls.ClientSecret, "")))
 	}
 	for _, w := range obj.Status.Waits {
-		if reasons.IsNotice(w) {
+		shown := w.Action == nil && strings.Contains(strings.ToLower(headline), strings.ToLower(w.Message))
+		if reasons.IsNotice(w) && !shown {
 			list = append(list, reasons.Join(waitText(w), ptr.Deref(w.Action, "")))
 		}
 	}
