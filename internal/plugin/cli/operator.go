@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -60,23 +59,19 @@ func (p *Plugin) findOwnImage(ctx context.Context, leases []view.Operator) strin
 	return ""
 }
 
-// abandonedAfter is the age at which a Lease counts as left behind by a move. An operator that is down looks the same,
-// so it outlasts a restart, a node failure and the alert.
-const abandonedAfter = time.Hour
-
 // findAgreedImage returns the image that all operators with these Leases have; empty if none has a Deployment. A
-// namespace that cannot be read may hold the real operator, so it is an error, unless its Lease is abandoned.
+// namespace that cannot be read may hold the real operator, so it is an error. That holds for an old
+// Lease too, because an operator that is down looks like one that has moved.
 func (p *Plugin) findAgreedImage(ctx context.Context, leases []view.Operator) (string, error) {
 	images := sets.New[string]()
 	var candidates []string
-	var skipped error
 	for _, lease := range leases {
 		image, err := p.findImageIn(ctx, lease.Namespace)
-		if err != nil && p.Source.Now().Sub(lease.Renewed) < abandonedAfter {
-			return "", err
+		if err != nil && lease.Silent(p.Source.Now()) {
+			return "", fmt.Errorf("%w; if the operator has moved from there, delete its old Lease", err)
 		}
 		if err != nil {
-			skipped = err
+			return "", err
 		}
 		if image != "" {
 			images.Insert(image)
@@ -86,10 +81,7 @@ func (p *Plugin) findAgreedImage(ctx context.Context, leases []view.Operator) (s
 	if images.Len() > 1 {
 		return "", fmt.Errorf("several namespaces claim to run the operator: %s", strings.Join(candidates, ", "))
 	}
-	image, found := images.PopAny()
-	if !found {
-		return "", skipped
-	}
+	image, _ := images.PopAny()
 	return image, nil
 }
 

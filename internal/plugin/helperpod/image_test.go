@@ -77,11 +77,12 @@ func TestChooseImage(t *testing.T) {
 		"two that disagree":                      {objects: slices.Concat(elsewhere, team), refusal: "real:1 in platform, other:1 in team"},
 		"the real one cannot be read":            {objects: slices.Concat(elsewhere, team), forbidden: "platform", refusal: "in namespace platform"},
 		"the default one cannot be read": {
-			objects: append(team, lease(cli.OperatorNamespace, 59*time.Minute)), forbidden: cli.OperatorNamespace,
+			objects: append(team, lease(cli.OperatorNamespace, year)), forbidden: cli.OperatorNamespace,
 			refusal: "in namespace quorate-system",
 		},
 		"moved from a namespace that cannot be read": {
-			objects: append(elsewhere, lease(cli.OperatorNamespace, time.Hour)), forbidden: cli.OperatorNamespace, want: "real:1",
+			objects: append(elsewhere, lease(cli.OperatorNamespace, time.Hour)), forbidden: cli.OperatorNamespace,
+			refusal: "delete its old Lease",
 		},
 		"down for long, next to another": {
 			objects: append(team, lease("platform", year), deployment("platform", "real:1")), refusal: "several namespaces",
