@@ -172,9 +172,14 @@ func TestOutcomes_ZoneReturnsWithoutTheMembersNode(t *testing.T) {
 		p.soldOut["a"] = false
 		p.kube.powerOn("node-3")
 	}
-	s := situation{hardware: zonal("abcA"), replicas: 3, spec: requireZones, events: timeline{0: zoneFails("a"), 10: othersReturn}}
-	if got := s.play(t, atMinimum); got.removed != 1 || got.ready > 45 {
-		t.Errorf("got %+v, want the member replaced like that of any hung node", got)
+	for name, minute := range map[string]int{"early": 10, "just before the deadline": 25} {
+		t.Run(name, func(t *testing.T) {
+			events := timeline{0: zoneFails("a"), minute: othersReturn}
+			s := situation{hardware: zonal("abcA"), replicas: 3, spec: requireZones, events: events}
+			if got := s.play(t, atMinimum); got.removed != 1 || got.ready > minute+35 || got.asked != "" {
+				t.Errorf("got %+v, want the member replaced as on any hung node", got)
+			}
+		})
 	}
 }
 

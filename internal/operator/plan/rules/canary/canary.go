@@ -168,7 +168,8 @@ func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 		}
 		remaining = slices.DeleteFunc(remaining, func(name string) bool { return name == f.name })
 		canaries.Failure = &reasons.Waits(c.Now, []reasons.Problem{f.problem.Within(0)}, nil)[0]
-		if f.problem.Reason == reasons.Unschedulable.Reason && templates.AnyColocated(c) {
+		gotNoNode := f.problem.Reason == reasons.Unschedulable.Reason && (!f.slow || hadItsTurn(w, f))
+		if gotNoNode && templates.AnyColocated(c) {
 			canaries.NoNodeFor = separationHash(c)
 		}
 	}

@@ -126,7 +126,9 @@ func reportProlongedWait(w *planner.Planner, m state.Member, what string) {
 	if wait == nil || wait.Since == nil || m.Peer == state.PeerActive {
 		return
 	}
-	if c.Now.Sub(wait.Since.Time) >= member.RepairAfterMaintenance(c.Object)+waitOverrun {
+	zoneBack := nodes.ReadinessReliableSince(c, c.Nodes[m.NodeName()].Zone) // which restarts the wait on purpose
+	waited := min(c.Now.Sub(wait.Since.Time), c.Now.Sub(zoneBack))
+	if waited >= member.RepairAfterMaintenance(c.Object)+waitOverrun {
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Do(keptAdvice(c, m)))
 	}
 }
