@@ -198,11 +198,12 @@ func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 	case inProgress >= 0:
 		cond.Reason = notes[inProgress].Reason
 	case d.Hibernated != "":
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, v1alpha1.ReasonHibernated, d.Hibernated
+		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonHibernated
+		sentences = []string{d.Hibernated}
 	default:
 		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonAsSpecified
 	}
-	cond.Message = cmp.Or(joinMessages(sentences, slices.Concat(blockers, notes)), cond.Message)
+	cond.Message = joinMessages(sentences, slices.Concat(blockers, notes))
 	return cond
 }
 

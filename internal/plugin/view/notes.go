@@ -64,7 +64,7 @@ func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 		action := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionActionRequired)
 		shown := Archive{Name: a.Name, Gaps: len(a.Status.Gaps), Message: "the operator has not reconciled it yet"}
 		shown.setTimes(a.Status)
-		shown.Starting = archiving == nil || archiving.Reason == v1alpha1.ReasonStarting
+		shown.Starting = isArchiveStarting(archiving, a.Status)
 		if archiving != nil {
 			shown.OK, shown.Message = archiving.Status == "True", archiving.Message
 		}
@@ -123,4 +123,12 @@ func recent(k Known, obj *v1alpha1.EtcdCluster) []Happening {
 	}
 	slices.SortStableFunc(list, func(a, b Happening) int { return b.Time.Compare(a.Time) })
 	return list[:min(len(list), maxRecent)]
+}
+
+// isArchiveStarting includes a new archive that waits for the first start of its cluster.
+func isArchiveStarting(archiving *metav1.Condition, status v1alpha1.EtcdArchiveStatus) bool {
+	if archiving == nil || archiving.Reason == v1alpha1.ReasonStarting {
+		return true
+	}
+	return archiving.Reason == v1alpha1.ReasonNoCluster && status.RecoverableFrom == nil
 }
