@@ -49,12 +49,13 @@ func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err
 	if err != nil {
 		return r, false, err
 	}
+	found := len(r.Holes) + len(r.Lost)
+	r = withoutPending(r, stored)
 	former := a.repairs.previous
 	a.repairs.previous = r
 	if former.Lineage != r.Lineage {
 		former = report.Report{}
 	}
-	found := len(r.Holes) + len(r.Lost)
 	r.Holes, r.Lost = intersectHoles(r.Holes, former.Holes), intersectHoles(r.Lost, former.Lost)
 	r.Undescribed = r.Undescribed && former.Undescribed
 	open := slices.ContainsFunc(r.Holes, func(h report.Hole) bool { return h.Open })
@@ -65,6 +66,24 @@ func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err
 		}
 	}
 	return r, open || r.NeedsKey() || len(r.Holes)+len(r.Lost) < found, nil
+}
+
+// withoutPending drops the revisions that the log has yet to reach. A full copy can be stored before the segments that
+// lead up to it, and a repair would hide their write times.
+func withoutPending(r report.Report, stored report.State) report.Report {
+	r.Holes, r.Lost = slices.Clone(r.Holes), slices.Clone(r.Lost)
+	if stored.Revision == 0 { // just started: known gaps stay in the status, and only the end of the log is in doubt
+		r.Lost = slices.DeleteFunc(r.Lost, func(h report.Hole) bool { return h.Last == r.Revision })
+		return r
+	}
+	pending := func(h report.Hole) bool { return !h.Open && h.First > stored.Revision }
+	r.Holes, r.Lost = slices.DeleteFunc(r.Holes, pending), slices.DeleteFunc(r.Lost, pending)
+	for i, h := range r.Lost {
+		if h.Last > stored.Revision {
+			r.Lost[i].Last, r.Lost[i].To = stored.Revision, stored.Until
+		}
+	}
+	return r
 }
 
 // intersectHoles returns the holes that two listings show. An open hole grows between listings.

@@ -204,3 +204,28 @@ func TestArchiver_StaleListing(t *testing.T) {
 		t.Errorf("there are %d full copies, want the first and at most one more", len(index.Fulls))
 	}
 }
+
+func TestArchiver_CopyAheadOfLogIsNoGap(t *testing.T) {
+	t.Parallel()
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
+	c := source.Client()
+	storage, err := store.NewDirectory(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, _ := archived(t, source, storage, func(o *Options) { o.Interval = time.Hour })
+	reaches(t, a, 1)
+	puts(t, c, 2)
+	if _, err := c.RoleAdd(t.Context(), "reader"); err != nil {
+		t.Fatal(err)
+	}
+	etcdtest.Until(t, "another copy is stored", func() bool {
+		_, idx := indexOf(t, storage)
+		return len(idx.Fulls) > 1 && idx.Fulls[1].Size > 0
+	})
+	for range 2 {
+		if r, _, err := a.Survey(t.Context()); err != nil || len(r.Lost)+len(r.Holes) > 0 {
+			t.Errorf("the open segment counts as lost: %+v, or as a gap: %+v (%v)", r.Lost, r.Holes, err)
+		}
+	}
+}
