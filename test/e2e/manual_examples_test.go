@@ -22,7 +22,7 @@ import (
 func TestExamples_QuickStartAndMaintenance(t *testing.T) {
 	t.Parallel()
 	r := newReader(t)
-	r.kubectl("label", "--overwrite", "namespace", r.namespace, "pod-security.kubernetes.io/enforce=baseline")
+	r.kubectl("label", "--overwrite", "namespace", r.namespace, "pod-security.kubernetes.io/enforce=restricted")
 	r.follow("start.md", "Create a cluster", "Connect an application")
 	r.follow("operate/plugin.md", "", "Find the cause of load")
 	r.kubectl("delete", "pod/client", "--now")

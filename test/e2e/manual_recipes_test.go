@@ -83,23 +83,36 @@ func TestExamples_CloneMoveAndDelete(t *testing.T) {
 	s.requireIn("operate/move-namespace.md", "Restore in the new namespace", "region: eu-central-1,")
 	r.follow("operate/move-namespace.md", "Restore in the new namespace")
 	r.save("cluster.yaml", moved("2-cluster.yaml"))
-	r.save("archive-and-user.yaml", moved("3-archive-and-user.yaml"))
-	r.follow("operate/move-namespace.md", "Finish in the new namespace")
+	r.save("3-archive-and-user.yaml", moved("3-archive-and-user.yaml"))
+	r.edits = append(r.edits, "leaving-shop", "before-upgrade leaving-shop")
+	r.follow("operate/move-namespace.md", "Finish in the new namespace", "Delete the old cluster")
+	r.hasOnlyStorageSecrets()
+	r.deleteEverythingIn(target)
+}
 
+// deleteEverythingIn deletes the moved cluster, and checks that the backups from before the move remain.
+func (r *reader) deleteEverythingIn(target *world) {
+	r.t.Helper()
 	r.required = nil
-	r.edits = append(r.edits, "before-upgrade", "before-upgrade leaving-shop")
-	r.shell(`aws s3 cp cluster.yaml s3://backups/etcd/` + r.namespace + `/demo2/neighbor`)
+	r.edits = []string{"-n shop", "-n " + target.namespace, "shop/demo", target.namespace + "/demo"}
+	r.shell(`kubectl quorate backup demo --name before-upgrade -n ` + target.namespace)
+	r.shell(`aws s3 cp cluster.yaml s3://backups/etcd/` + target.namespace + `/demo2/neighbor`)
 	r.follow("operate/delete-and-resume.md", "Delete everything")
-	left := r.kubectl("get", "all,pvc,secrets,cronjobs,networkpolicies,poddisruptionbudgets", "-o", "name")
-	if got := strings.Fields(left); !slices.Equal(got, []string{"secret/backup-key", "secret/s3"}) {
-		t.Errorf("the old namespace has %v, want only the user's two Secrets", got)
-	}
+	target.hasOnlyStorageSecrets()
 	stored := r.shell(`aws s3 ls --recursive s3://backups/etcd/`)
-	if strings.Contains(stored, r.namespace+"/demo/") {
-		t.Errorf("the cluster's backups are still there:\n%s", stored)
+	if strings.Contains(stored, target.namespace+"/demo/") {
+		r.t.Errorf("the cluster's backups are still there:\n%s", stored)
 	}
-	if !strings.Contains(stored, "/demo2/neighbor") || !strings.Contains(stored, target.namespace+"/demo/") {
-		t.Errorf("the backups of other clusters were deleted:\n%s", stored)
+	if !strings.Contains(stored, "/demo2/neighbor") || !strings.Contains(stored, r.namespace+"/demo/") {
+		r.t.Errorf("the backups of other clusters were deleted:\n%s", stored)
+	}
+}
+
+func (w *world) hasOnlyStorageSecrets() {
+	w.t.Helper()
+	left := w.kubectl("get", "all,pvc,secrets,cronjobs,networkpolicies,poddisruptionbudgets", "-o", "name")
+	if got := strings.Fields(left); !slices.Equal(got, []string{"secret/backup-key", "secret/s3"}) {
+		w.t.Errorf("the namespace %s has %v, want only the user's two Secrets", w.namespace, got)
 	}
 }
 
@@ -149,7 +162,7 @@ func (r *reader) useStore(s recipeStore) {
 	_, err := r.Run(r.ctx, "go", "build", "-o", r.dir, "filippo.io/age/cmd/age-keygen")
 	r.must(err)
 	r.env = append(r.env, "AWS_ACCESS_KEY_ID=test", "AWS_SECRET_ACCESS_KEY=testsecret", "AWS_DEFAULT_REGION=us-east-1",
-		"AWS_EC2_METADATA_DISABLED=true")
+		"AWS_EC2_METADATA_DISABLED=true", "S3_ENDPOINT="+s.outside)
 	r.setup += `; aws() { command aws --endpoint-url=` + s.outside + ` "$@"; }`
 }
 

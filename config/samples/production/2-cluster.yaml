@@ -25,10 +25,10 @@ spec:
       priorityClassName: quorate-members
       resources:
         requests:
-          cpu: "2"
-          memory: 8Gi # twice the largest database
+          cpu: "2" # EDIT: for each member; it must fit on your nodes
+          memory: 8Gi # EDIT: twice the largest database
       topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone # without three zones, use kubernetes.io/hostname
+        - topologyKey: topology.kubernetes.io/zone # EDIT: without three zones, use kubernetes.io/hostname
           minDomains: 3
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
