@@ -45,6 +45,7 @@ func sendWatched(next http.RoundTripper, request *http.Request, limit, perByte t
 	if hasBody(request) {
 		watched.Body = watchedUpload{request.Body, w}
 		watched.GetBody = func() (io.ReadCloser, error) { // for a reused connection that turns out to be closed
+			w.resetSent()
 			body, err := request.GetBody()
 			return watchedUpload{body, w}, err
 		}
@@ -58,6 +59,13 @@ func sendWatched(next http.RoundTripper, request *http.Request, limit, perByte t
 	}
 	response.Body = watchedResponse{response.Body, w}
 	return response, nil
+}
+
+// resetSent forgets the bytes of an earlier attempt, which are no longer in transit.
+func (w *watchdog) resetSent() {
+	w.reading.Lock()
+	defer w.reading.Unlock()
+	w.sent = 0
 }
 
 // endRequest lets nothing read the request's body anymore. Azure's client rewinds the same one for the next attempt.
