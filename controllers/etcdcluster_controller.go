@@ -212,7 +212,7 @@ type outcome struct {
 func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d plan.Decision) outcome {
 	var o outcome
 	open := false
-	r.Executor.Keeper(c).Begin(c.Object, c.Now)
+	r.Executor.Reconciler(c).Begin(c.Object, c.Now)
 	for _, s := range d.Ensures {
 		share, cancel := shareOf(ctx)
 		done := r.do(share, c, s, &o)

@@ -28,7 +28,7 @@ func RefusedPod(ctx context.Context, c client.Client, job *batchv1.Job, pods []c
 	if !backups.JobOf(job, pods).LacksPod() {
 		return ""
 	}
-	if err := (act.Executor{Client: c}).TryJobPod(ctx, job); err != nil {
+	if err := (act.Executor{Client: c}).DryRunJobPod(ctx, job); err != nil {
 		return err.Error()
 	}
 	return ""

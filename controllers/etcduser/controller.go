@@ -58,10 +58,10 @@ type Reconciler struct {
 
 	woken  chan event.GenericEvent
 	shares shares
-	// orders, backoffs and keepers are kept by the key of the user.
-	orders   memory.PerObject[*order]
-	backoffs memory.PerObject[backoff]
-	keepers  memory.PerObject[*owned.Keeper]
+	// orders, backoffs and reconcilers are kept by the key of the user.
+	orders      memory.PerObject[*order]
+	backoffs    memory.PerObject[backoff]
+	reconcilers memory.PerObject[*owned.Reconciler]
 }
 
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers,verbs=list;watch
@@ -83,18 +83,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil || !u.DeletionTimestamp.IsZero() { // Kubernetes deletes its Secrets
 		r.Metrics.forget(req.NamespacedName)
 		r.backoffs.Forget(req.String())
-		r.keepers.Forget(req.String())
+		r.reconcilers.Forget(req.String())
 		return ctrl.Result{}, r.closeOrder(ctx, req.String())
 	}
 	seen, err := r.observe(ctx, u)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	seen.keeper = cmp.Or(r.keepers.Of(req.String()), &owned.Keeper{})
-	r.keepers.Keep(req.String(), seen.keeper)
-	seen.keeper.Begin(u, seen.now)
+	seen.reconciler = cmp.Or(r.reconcilers.Of(req.String()), &owned.Reconciler{})
+	r.reconcilers.Keep(req.String(), seen.reconciler)
+	seen.reconciler.Begin(u, seen.now)
 	d := r.settle(ctx, u, &seen)
-	if overridden := seen.keeper.Overridden(); overridden != "" && d.ready.Status == metav1.ConditionTrue {
+	if overridden := seen.reconciler.Overridden(); overridden != "" && d.ready.Status == metav1.ConditionTrue {
 		d = d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten, overridden).Do(reasons.ExcludeSecretFromTool))
 	}
 	switch err := r.report(ctx, u, d, seen); {

@@ -36,9 +36,9 @@ type observation struct {
 	clientCA *clientCA
 	// wanted are the Secrets in the spec. secrets are those that belong to this EtcdUser, by name. They may be shared
 	// with the cache, so do not modify them.
-	wanted  []v1alpha1.UserSecret
-	secrets map[string]*corev1.Secret
-	keeper  *owned.Keeper
+	wanted     []v1alpha1.UserSecret
+	secrets    map[string]*corev1.Secret
+	reconciler *owned.Reconciler
 	// confirmed reports whether the wanted Secrets were read live. taken then says why a name is not available.
 	confirmed bool
 	taken     map[string]error

@@ -34,7 +34,7 @@ func (o observation) changes(u *v1alpha1.EtcdUser, values map[v1alpha1.UserValue
 	var list []change
 	for _, spec := range o.wanted {
 		has := o.secrets[spec.Name]
-		if wanted := render(u, spec, has, values); has == nil || o.keeper.Needs(has, wanted) {
+		if wanted := render(u, spec, has, values); has == nil || o.reconciler.Needs(has, wanted) {
 			half := (keyOf(spec, v1alpha1.ValueCertificate) == "") != (keyOf(spec, v1alpha1.ValuePrivateKey) == "")
 			list = append(list, change{has: has, wanted: wanted, half: half, taken: o.taken[spec.Name],
 				render: func(has *corev1.Secret) *corev1.Secret { return render(u, spec, has, values) }})

@@ -87,7 +87,7 @@ func (r *Reconciler) write(ctx context.Context, d decision, seen observation) er
 			continue
 		}
 		seen.secrets[c.wanted.Name] = c.wanted
-		seen.keeper.Wrote(c.wanted, c.render(c.wanted))
+		seen.reconciler.Wrote(c.wanted, c.render(c.wanted))
 	}
 	if err := errors.Join(problems...); err != nil {
 		return err

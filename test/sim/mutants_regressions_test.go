@@ -163,7 +163,7 @@ func regressionMutants() []mutant {
 		{
 			name: "take a failed dry run for a passed one", themes: "admission,edits",
 			breaks: "no member is stopped whose next Pod is denied",
-			edits:  []mutation{{"internal/operator/act/trial.go", "NamespaceGone, isTransient(answer):", "NamespaceGone, isTransient(answer) && !MUTANT:"}},
+			edits:  []mutation{{"internal/operator/act/dry_run.go", "NamespaceGone, isTransient(answer):", "NamespaceGone, isTransient(answer) && !MUTANT:"}},
 		},
 		{
 			name: "never transfer leadership to a retiring voter", themes: "space",

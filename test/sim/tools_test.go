@@ -155,7 +155,7 @@ func toolMutants() []mutant {
 			themes: "tools",
 			focus:  "admission",
 			edits: []mutation{{
-				"internal/operator/act/trial_in_place.go", "bypasses := err == nil &&", "bypasses := !MUTANT && err == nil &&",
+				"internal/operator/act/dry_run_image.go", "bypasses := err == nil &&", "bypasses := !MUTANT && err == nil &&",
 			}},
 		},
 		{

@@ -73,10 +73,10 @@ func (e *Executor) confirmAndExecute(ctx context.Context, c *state.Cluster, step
 // state and returns that. The confirmation comes last, right before the step.
 func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
 	tried := successor(c, step)
-	if err := e.try(ctx, tried, step); err != nil {
+	if err := e.dryRunPod(ctx, tried, step); err != nil {
 		return nil, err
 	}
-	if err := e.tryImage(ctx, c, step); err != nil {
+	if err := e.dryRunImage(ctx, c, step); err != nil {
 		return nil, err
 	}
 	live, err := e.confirm(ctx, c, step)

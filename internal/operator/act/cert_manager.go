@@ -98,7 +98,7 @@ func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name s
 	if err := w.mayTakeOwnership(ctx, seen); err != nil {
 		return err
 	}
-	if _, err := w.keeper.Keep(seen, desired, w.store(ctx)); err != nil {
+	if _, err := w.reconciler.Keep(seen, desired, w.store(ctx)); err != nil {
 		return err
 	}
 	return ownIssued(ctx, w, seen)

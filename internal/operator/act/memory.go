@@ -14,7 +14,7 @@ type clusterMemory struct {
 	refusedSize   refusedSize
 	refusedChange refusedChange
 	certificates  certificateRequests
-	keeper        owned.Keeper
+	reconciler    owned.Reconciler
 	addresses     failedAddresses
 	// services is how the last reconcile of the required Services ended.
 	services error
@@ -22,8 +22,8 @@ type clusterMemory struct {
 	keptInServices types.UID
 }
 
-// Keeper keeps the cluster's objects.
-func (e *Executor) Keeper(c *state.Cluster) *owned.Keeper { return &e.memoryOf(c).keeper }
+// Reconciler returns what keeps the cluster's objects as desired.
+func (e *Executor) Reconciler(c *state.Cluster) *owned.Reconciler { return &e.memoryOf(c).reconciler }
 
 func (e *Executor) memoryOf(c *state.Cluster) *clusterMemory {
 	key := client.ObjectKeyFromObject(c.Object).String()

@@ -33,7 +33,7 @@ func applyMetadata(ctx context.Context, w *writer, _ *state.Cluster, _ steps.App
 		errs = append(errs, err)
 		for _, item := range items {
 			if obj, is := item.(client.Object); is && w.lacksMetadata(obj) {
-				_, err := w.keeper.Change(obj, w.withMetadata, w.store(ctx))
+				_, err := w.reconciler.Change(obj, w.withMetadata, w.store(ctx))
 				errs = append(errs, err)
 			}
 		}

@@ -53,7 +53,7 @@ func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
-	if err := e.tryNewVolume(ctx, c, s); err != nil {
+	if err := e.dryRunNewVolume(ctx, c, s); err != nil {
 		return err
 	}
 	// A later generation, as after any restarted bootstrap.
@@ -69,10 +69,10 @@ func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.
 	return e.writer(c).create(ctx, record)
 }
 
-// tryNewVolume checks with a dry run that Kubernetes accepts the first PVC of a recovery.
+// dryRunNewVolume checks that Kubernetes accepts the first PVC of a recovery.
 // Invariant: no survivor is stopped for a PVC that is known to be rejected. A restore stops nothing before it has its
 // data, and for a second source the survivors have stopped already.
-func (e *Executor) tryNewVolume(ctx context.Context, c *state.Cluster, s steps.BeginRecovery) error {
+func (e *Executor) dryRunNewVolume(ctx context.Context, c *state.Cluster, s steps.BeginRecovery) error {
 	if s.Restore != nil || s.Loss.InsteadOf != "" || c.Ephemeral() {
 		return nil
 	}

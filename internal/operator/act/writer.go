@@ -25,18 +25,18 @@ import (
 // writer writes for one cluster, and remembers every write until the cache shows it.
 type writer struct {
 	client.Client
-	live     client.Reader
-	expect   *Expectations
-	observer *observe.Observer
-	keeper   *owned.Keeper
-	cluster  *v1alpha1.EtcdCluster
-	reverted func(cluster *v1alpha1.EtcdCluster, message string)
+	live       client.Reader
+	expect     *Expectations
+	observer   *observe.Observer
+	reconciler *owned.Reconciler
+	cluster    *v1alpha1.EtcdCluster
+	reverted   func(cluster *v1alpha1.EtcdCluster, message string)
 }
 
 func (e *Executor) writer(c *state.Cluster) *writer {
 	return &writer{
 		Client: e.Client, live: e.Live, expect: e.Expect, observer: e.Observer, cluster: c.Object, reverted: e.Reverted,
-		keeper: e.Keeper(c),
+		reconciler: e.Reconciler(c),
 	}
 }
 
@@ -131,7 +131,7 @@ func (w *writer) apply(ctx context.Context, desired client.Object) error {
 		return awaitEnd(desired)
 	}
 	// Another operator may have raised a PDB that this one's cache does not show yet: that gives a conflict.
-	reverted, err := w.keeper.Keep(seen, desired, w.store(ctx))
+	reverted, err := w.reconciler.Keep(seen, desired, w.store(ctx))
 	if reverted && metav1.IsControlledBy(seen, w.cluster) && w.reverted != nil {
 		w.reverted(w.cluster, describe(desired)+" was changed by someone else, and the operator has reverted that")
 	}

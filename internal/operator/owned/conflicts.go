@@ -32,23 +32,23 @@ type writes struct {
 }
 
 // concede returns the wanted object with the live values of the fields that someone else keeps changing.
-func (k *Keeper) concede(live, wanted client.Object) client.Object {
+func (r *Reconciler) concede(live, wanted client.Object) client.Object {
 	conceded := false
 	content := resolve("", treeOf(live), treeOf(wanted), func(path string, has, wants any) any {
 		id := fieldID{live.GetUID(), describe(live), path}
-		w := k.writes[id]
+		w := r.writes[id]
 		switch {
 		case w.count < maxWrites, w.valueHash != hashOf(wants):
 			return wants
 		case restartsPod(live, path): // Invariant: no retry restarts the archiver, whose Pod holds unsent writes.
-			k.concededUntilEdit.add(live, path)
-		case k.now.Sub(w.last) >= choosePause(live, path, w.count-maxWrites):
+			r.concededUntilEdit.add(live, path)
+		case r.now.Sub(w.last) >= choosePause(live, path, w.count-maxWrites):
 			return wants
 		default:
-			k.conceded.add(live, path)
+			r.conceded.add(live, path)
 		}
-		w.contested, conceded = k.now, true
-		k.writes[id] = w
+		w.contested, conceded = r.now, true
+		r.writes[id] = w
 		return has
 	})
 	if !conceded {
@@ -75,18 +75,18 @@ func choosePause(live client.Object, path string, retries int) time.Duration {
 
 // countWrites counts the fields that a request has changed. Those that defaults or admission have put back are no
 // conflict with another owner.
-func (k *Keeper) countWrites(live, request, response client.Object) {
-	if k.writes == nil {
-		k.writes = map[fieldID]writes{}
+func (r *Reconciler) countWrites(live, request, response client.Object) {
+	if r.writes == nil {
+		r.writes = map[fieldID]writes{}
 	}
 	changed := changes(live, response)
 	for path, valueHash := range changes(live, request) {
 		id := fieldID{live.GetUID(), describe(live), path}
-		if k.writes[id].valueHash != valueHash {
-			delete(k.writes, id)
+		if r.writes[id].valueHash != valueHash {
+			delete(r.writes, id)
 		}
 		if changed[path] != "" {
-			k.writes[id] = writes{valueHash, k.writes[id].count + 1, k.now, k.now}
+			r.writes[id] = writes{valueHash, r.writes[id].count + 1, r.now, r.now}
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // contest is a Service that someone else changes, too.
 type contest struct {
-	Keeper
+	Reconciler
 	t             *testing.T
 	clock         time.Time
 	manifest      corev1.ConfigMap
@@ -118,16 +118,16 @@ func TestKeep_NoRetryRestartsPod(t *testing.T) {
 		Record(desired)
 		live := parse[appsv1.Deployment](t, tt.changed)
 		live.Annotations = desired.Annotations
-		keeper, reverts := Keeper{}, 0
+		reconciler, reverts := Reconciler{}, 0
 		for i := range 10 {
 			live.ResourceVersion = fmt.Sprint(i)
-			keeper.Begin(&corev1.ConfigMap{}, time.Time{}.Add(time.Duration(i)*12*time.Hour))
-			if _, err := keeper.Keep(live, desired, func(_, _ client.Object) error { reverts++; return nil }); err != nil {
+			reconciler.Begin(&corev1.ConfigMap{}, time.Time{}.Add(time.Duration(i)*12*time.Hour))
+			if _, err := reconciler.Keep(live, desired, func(_, _ client.Object) error { reverts++; return nil }); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if reported := len(keeper.Notices()) > 0; reverts != tt.reverts || reported != (reverts == 3) {
-			t.Errorf("%s: %d reverts, want %d; the status would say %q", name, reverts, tt.reverts, keeper.Overridden())
+		if reported := len(reconciler.Notices()) > 0; reverts != tt.reverts || reported != (reverts == 3) {
+			t.Errorf("%s: %d reverts, want %d; the status would say %q", name, reverts, tt.reverts, reconciler.Overridden())
 		}
 	}
 }
@@ -163,10 +163,10 @@ func TestKeep_ProtectionIsNeverConceded(t *testing.T) {
 	} {
 		Record(desired)
 		weakened.SetAnnotations(desired.GetAnnotations())
-		keeper, reverts := Keeper{}, 0
+		reconciler, reverts := Reconciler{}, 0
 		for i := range 10 {
 			weakened.SetResourceVersion(strings.Repeat("1", i))
-			if _, err := keeper.Keep(weakened, desired, func(_, _ client.Object) error { reverts++; return nil }); err != nil {
+			if _, err := reconciler.Keep(weakened, desired, func(_, _ client.Object) error { reverts++; return nil }); err != nil {
 				t.Fatal(err)
 			}
 		}

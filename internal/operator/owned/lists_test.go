@@ -87,7 +87,7 @@ func TestKeep_ListsOfEarlierReleases(t *testing.T) {
 				t.Fatal(err)
 			}
 			var written corev1.ServiceSpec
-			_, err = new(Keeper).Keep(cached.(client.Object), desired, func(_, wanted client.Object) error {
+			_, err = new(Reconciler).Keep(cached.(client.Object), desired, func(_, wanted client.Object) error {
 				written = wanted.(*corev1.Service).Spec
 				return nil
 			})

@@ -31,18 +31,18 @@ type Executor struct {
 
 // Memory is what is kept between reconciles. The zero value is ready for use.
 type Memory struct {
-	keepers memory.PerObject[*owned.Keeper]
+	reconcilers memory.PerObject[*owned.Reconciler]
 }
 
 // Forget drops what is known of an archive.
-func (m *Memory) Forget(archive client.ObjectKey) { m.keepers.Forget(archive.String()) }
+func (m *Memory) Forget(archive client.ObjectKey) { m.reconcilers.Forget(archive.String()) }
 
-func (m *Memory) keeperOf(a *v1alpha1.EtcdArchive) *owned.Keeper {
+func (m *Memory) reconcilerOf(a *v1alpha1.EtcdArchive) *owned.Reconciler {
 	key := client.ObjectKeyFromObject(a).String()
-	if m.keepers.Of(key) == nil {
-		m.keepers.Keep(key, &owned.Keeper{})
+	if m.reconcilers.Of(key) == nil {
+		m.reconcilers.Keep(key, &owned.Reconciler{})
 	}
-	return m.keepers.Of(key)
+	return m.reconcilers.Of(key)
 }
 
 // StartTrial creates a trial Pod.
@@ -53,8 +53,8 @@ func (e Executor) StartTrial(ctx context.Context, pod *corev1.Pod) *backups.Tria
 // Archive does the part of a plan that comes before the status write.
 func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Archive) (backups.Refusals, error) {
 	var refusals backups.Refusals
-	a, keeper := seen.Object, e.Memory.keeperOf(seen.Object)
-	keeper.Begin(a, seen.Now)
+	a, reconciler := seen.Object, e.Memory.reconcilerOf(seen.Object)
+	reconciler.Begin(a, seen.Now)
 	var err error
 	if d.CronJob != nil {
 		err = e.apply(ctx, a, d.CronJob)
@@ -70,9 +70,9 @@ func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Arc
 	if err != nil && refusals.Write == nil {
 		return refusals, err
 	}
-	refusals.Overridden = keeper.Notices()
+	refusals.Overridden = reconciler.Notices()
 	if d.ExplainArchiver != nil {
-		refused := e.tryPod(ctx, d.ExplainArchiver, d.ExplainArchiver.Spec.Template)
+		refused := e.dryRunPod(ctx, d.ExplainArchiver, d.ExplainArchiver.Spec.Template)
 		refusals.ArchiverPod = backups.OfRefusal(refused, a.Spec.ClusterName)
 	}
 	refusals.JobPod = e.explainJobs(ctx, a.Spec.ClusterName, d.ExplainJobs...)

@@ -37,8 +37,8 @@ func (e Executor) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired cl
 			return err
 		}
 	}
-	_, err = e.Memory.keeperOf(a).Keep(present, desired, func(live, wanted client.Object) error {
-		if err := e.tryArchiver(ctx, wanted); err != nil {
+	_, err = e.Memory.reconcilerOf(a).Keep(present, desired, func(live, wanted client.Object) error {
+		if err := e.dryRunArchiver(ctx, wanted); err != nil {
 			return err
 		}
 		return e.Client.Patch(ctx, wanted, owned.Patch(live))
@@ -46,14 +46,14 @@ func (e Executor) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired cl
 	return err
 }
 
-// tryArchiver returns an error if the object is an archiver whose new Pod the API server would reject.
+// dryRunArchiver returns an error if the object is an archiver whose new Pod the API server would reject.
 // Invariant: a running archiver is not stopped for such a Pod. An exceeded quota still counts the running one.
-func (e Executor) tryArchiver(ctx context.Context, desired client.Object) error {
+func (e Executor) dryRunArchiver(ctx context.Context, desired client.Object) error {
 	archiver, is := desired.(*appsv1.Deployment)
 	if !is {
 		return nil
 	}
-	err := e.tryPod(ctx, archiver, archiver.Spec.Template)
+	err := e.dryRunPod(ctx, archiver, archiver.Spec.Template)
 	if err == nil || dryrun.Classify(err) == dryrun.OverQuota {
 		return nil
 	}

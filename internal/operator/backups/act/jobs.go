@@ -50,20 +50,20 @@ func (e Executor) endPod(ctx context.Context, pod *corev1.Pod) error {
 // explainJobs returns why Kubernetes rejects the Pod of one of the Jobs; nil if it accepts them all.
 func (e Executor) explainJobs(ctx context.Context, cluster string, all ...*batchv1.Job) *reasons.Problem {
 	for _, job := range all {
-		if err := e.TryJobPod(ctx, job); err != nil {
+		if err := e.DryRunJobPod(ctx, job); err != nil {
 			return backups.OfRefusal(err, cluster)
 		}
 	}
 	return nil
 }
 
-// TryJobPod returns why the API server rejects a Pod of the Job; nil if it accepts the Pod.
-func (e Executor) TryJobPod(ctx context.Context, job *batchv1.Job) error {
-	return e.tryPod(ctx, job, job.Spec.Template)
+// DryRunJobPod returns why the API server rejects a Pod of the Job; nil if it accepts the Pod.
+func (e Executor) DryRunJobPod(ctx context.Context, job *batchv1.Job) error {
+	return e.dryRunPod(ctx, job, job.Spec.Template)
 }
 
-// tryPod returns why the API server rejects a Pod of the object; nil if it accepts the Pod. It asks with a dry run.
-func (e Executor) tryPod(ctx context.Context, of client.Object, template corev1.PodTemplateSpec) error {
+// dryRunPod returns why the API server rejects a Pod of the object; nil if it accepts the Pod.
+func (e Executor) dryRunPod(ctx context.Context, of client.Object, template corev1.PodTemplateSpec) error {
 	pod := &corev1.Pod{ObjectMeta: *template.ObjectMeta.DeepCopy(), Spec: *template.Spec.DeepCopy()}
 	pod.Namespace, pod.Name = of.GetNamespace(), of.GetName() // a random name would change the status each time
 	if err := e.Client.Create(ctx, pod, client.DryRunAll); backups.Rejects(err) {

@@ -16,10 +16,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// tryImage asks in a dry run whether the API server would accept another image in a running Pod. The volume records the
+// dryRunImage asks whether the API server would accept another image in a running Pod. The volume records the
 // new version before the change: if Kubernetes refused that version, a member whose Pod is lost could not start again.
 // If admission denies or skips the update but accepts a new Pod, the Pod records that, and the next plan recreates it.
-func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step steps.Step) error {
+func (e *Executor) dryRunImage(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	s, patches := step.(steps.PatchPod)
 	if !patches {
 		return nil

@@ -30,7 +30,7 @@ func parse[T any](t *testing.T, text string) *T {
 	return obj
 }
 
-// kept returns what the keeper makes of the live object, which the operator has written as former, without the record.
+// kept returns what the reconciler makes of the live object, which the operator has written as former, without the record.
 func kept[T any, P interface {
 	*T
 	client.Object
@@ -42,7 +42,7 @@ func kept[T any, P interface {
 		metadata.SetAnnotation(has, metadata.AnnotationDesired, was.GetAnnotations()[metadata.AnnotationDesired])
 	}
 	Record(wants)
-	if _, err := new(Keeper).Keep(has, wants, func(_, wanted client.Object) error { has = wanted.(P); return nil }); err != nil {
+	if _, err := new(Reconciler).Keep(has, wants, func(_, wanted client.Object) error { has = wanted.(P); return nil }); err != nil {
 		t.Fatal(err)
 	}
 	if metadata.SetFlag(has, metadata.AnnotationDesired, false); len(has.GetAnnotations()) == 0 {
@@ -134,7 +134,7 @@ func TestKeep_PolicyIsNotWidened(t *testing.T) {
 }
 
 func TestKeep_StopsWritingWhatAdmissionOverrides(t *testing.T) {
-	var k Keeper
+	var k Reconciler
 	var live client.Object = parse[corev1.Service](t, "metadata: {name: demo}")
 	owner, writes := &corev1.ConfigMap{}, 0
 	reconcile := func(wantWrites int) {
@@ -167,7 +167,7 @@ func TestKeep_ImmutableFieldNamesTheStep(t *testing.T) {
 	invalid := apierrors.NewInvalid(schema.GroupKind{Kind: "Service"}, "demo", field.ErrorList{
 		field.Invalid(field.NewPath("spec", "loadBalancerClass"), "a", "may not change once set"),
 	})
-	_, err := new(Keeper).Keep(live, desired, func(_, _ client.Object) error { return invalid })
+	_, err := new(Reconciler).Keep(live, desired, func(_, _ client.Object) error { return invalid })
 	if text := reasons.OfError(err).Text(); !errors.Is(err, invalid) || !strings.Contains(text, "spec.loadBalancerClass") ||
 		!strings.Contains(text, "kubectl -n shop delete service demo") {
 		t.Errorf("the status would say: %s", text)

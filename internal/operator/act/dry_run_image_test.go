@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
+func TestDryRunImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
 	const official = member.DefaultImageRepository + ":v" + statetest.Version
 	const mirrored = "mirror.example:5000/etcd:v" + statetest.Version
 	denied := forbidden("")
@@ -51,7 +51,7 @@ func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
 				return map[string]error{"try to patch": row.update, "try to create": row.create}[verb]
 			}
 			step := steps.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: member.Image(c, "3.7.3")}
-			err := w.operator.tryImage(t.Context(), c, step)
+			err := w.operator.dryRunImage(t.Context(), c, step)
 			var refused *RefusedError
 			if errors.As(err, &refused) != row.refused || errors.Is(err, errChanged) != row.recorded {
 				t.Errorf("the dry run returned %v", err)

@@ -20,8 +20,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Keeper remembers what became of the writes for one owner. The zero value is ready for use, but not concurrently.
-type Keeper struct {
+// Reconciler remembers what became of the writes for one owner. The zero value is ready for use, but not concurrently.
+type Reconciler struct {
 	owner   string
 	results map[string]result
 	writes  map[fieldID]writes
@@ -68,62 +68,62 @@ func Patch(live client.Object) client.Patch {
 }
 
 // Begin starts a reconcile of the owner. After an edit of its spec, everything is tried again.
-func (k *Keeper) Begin(owner client.Object, now time.Time) {
-	if version := fmt.Sprint(owner.GetUID(), " ", owner.GetGeneration()); version != k.owner {
-		k.owner, k.results, k.writes = version, nil, nil
+func (r *Reconciler) Begin(owner client.Object, now time.Time) {
+	if version := fmt.Sprint(owner.GetUID(), " ", owner.GetGeneration()); version != r.owner {
+		r.owner, r.results, r.writes = version, nil, nil
 	}
-	maps.DeleteFunc(k.writes, func(_ fieldID, w writes) bool { return now.Sub(w.contested) > forgetAfter })
-	k.now = now
-	k.overridden, k.conceded, k.concededUntilEdit = findings{}, findings{}, findings{}
+	maps.DeleteFunc(r.writes, func(_ fieldID, w writes) bool { return now.Sub(w.contested) > forgetAfter })
+	r.now = now
+	r.overridden, r.conceded, r.concededUntilEdit = findings{}, findings{}, findings{}
 }
 
 // Keep makes the live object as desired, which must have been passed to Record. It reports whether that has reverted
 // someone else's change.
-func (k *Keeper) Keep(live, desired client.Object, write Write) (reverted bool, err error) {
+func (r *Reconciler) Keep(live, desired client.Object, write Write) (reverted bool, err error) {
 	hash, _, _ := strings.Cut(desired.GetAnnotations()[metadata.AnnotationDesired], " ")
 	version := func(o client.Object) string { return fmt.Sprint(o.GetUID(), " ", o.GetResourceVersion(), " ", hash) }
-	if r := k.results[describe(live)]; r.version == version(live) {
-		k.overridden.add(live, r.residue.keys...)
+	if last := r.results[describe(live)]; last.version == version(live) {
+		r.overridden.add(live, last.residue.keys...)
 		return false, nil
 	}
-	now, err := k.Change(live, func(o client.Object) client.Object { return merge(o, desired) }, write)
+	now, err := r.Change(live, func(o client.Object) client.Object { return merge(o, desired) }, write)
 	if err != nil {
 		return false, err
 	}
-	conceded := slices.Concat(k.conceded.objects, k.concededUntilEdit.objects)
+	conceded := slices.Concat(r.conceded.objects, r.concededUntilEdit.objects)
 	if !slices.Contains(conceded, describe(live)) { // which also depends on the time
-		k.remember(live, result{version(now), k.results[describe(live)].residue})
+		r.remember(live, result{version(now), r.results[describe(live)].residue})
 	}
 	return !edited(live, desired) && now.GetResourceVersion() != live.GetResourceVersion(), nil
 }
 
 // Change writes what want makes of the live object, if that is needed, and returns the object as it is now. The
 // function want must not modify its argument.
-func (k *Keeper) Change(
+func (r *Reconciler) Change(
 	live client.Object, want func(client.Object) client.Object, write Write,
 ) (client.Object, error) {
-	wanted := k.concede(live, want(live))
-	if !k.Needs(live, wanted) {
+	wanted := r.concede(live, want(live))
+	if !r.Needs(live, wanted) {
 		return live, nil
 	}
 	request, _ := wanted.DeepCopyObject().(client.Object)
 	if err := write(live, wanted); err != nil {
 		return nil, explain(live, err)
 	}
-	k.Wrote(wanted, k.concede(wanted, want(wanted)))
-	k.countWrites(live, request, wanted)
+	r.Wrote(wanted, r.concede(wanted, want(wanted)))
+	r.countWrites(live, request, wanted)
 	return wanted, nil
 }
 
 // Needs reports whether the objects differ in another way than they did after the last write.
-func (k *Keeper) Needs(live, wanted client.Object) bool {
+func (r *Reconciler) Needs(live, wanted client.Object) bool {
 	d := compare(live, wanted)
 	switch {
 	case len(d.keys) == 0:
-		delete(k.results, describe(live))
+		delete(r.results, describe(live))
 		return false
-	case d.hash == k.results[describe(live)].residue.hash:
-		k.overridden.add(live, d.keys...)
+	case d.hash == r.results[describe(live)].residue.hash:
+		r.overridden.add(live, d.keys...)
 		return false
 	default:
 		return true
@@ -131,31 +131,31 @@ func (k *Keeper) Needs(live, wanted client.Object) bool {
 }
 
 // Wrote records how the response to a write still differs from what is wanted.
-func (k *Keeper) Wrote(response, wanted client.Object) {
-	delete(k.results, describe(response))
+func (r *Reconciler) Wrote(response, wanted client.Object) {
+	delete(r.results, describe(response))
 	if d := compare(response, wanted); len(d.keys) > 0 {
-		k.remember(response, result{residue: d})
-		k.overridden.add(response, d.keys...)
+		r.remember(response, result{residue: d})
+		r.overridden.add(response, d.keys...)
 	}
 }
 
-func (k *Keeper) remember(obj client.Object, r result) {
-	if k.results == nil {
-		k.results = map[string]result{}
+func (r *Reconciler) remember(obj client.Object, left result) {
+	if r.results == nil {
+		r.results = map[string]result{}
 	}
-	k.results[describe(obj)] = r
+	r.results[describe(obj)] = left
 }
 
 // Notices name the values that admission or another owner does not let the operator set.
-func (k *Keeper) Notices() reasons.Problems {
-	return slices.Concat(k.overridden.report(reasons.FieldOverridden), k.conceded.report(reasons.FieldConceded),
-		k.concededUntilEdit.report(reasons.FieldConcededUntilEdit))
+func (r *Reconciler) Notices() reasons.Problems {
+	return slices.Concat(r.overridden.report(reasons.FieldOverridden), r.conceded.report(reasons.FieldConceded),
+		r.concededUntilEdit.report(reasons.FieldConcededUntilEdit))
 }
 
 // Overridden is the notices as one message; empty if there are none.
-func (k *Keeper) Overridden() string {
+func (r *Reconciler) Overridden() string {
 	var sentences []string
-	for _, p := range k.Notices() {
+	for _, p := range r.Notices() {
 		sentences = append(sentences, p.Message)
 	}
 	return reasons.Join(sentences...)

@@ -32,10 +32,10 @@ func successor(c *state.Cluster, step steps.Step) *corev1.Pod {
 	return launchedPod(c.Object, l)
 }
 
-// try checks with a dry run whether the API server would accept the Pod. Invariant: a running member is not stopped for
+// dryRunPod checks whether the API server would accept the Pod. Invariant: a running member is not stopped for
 // a Pod that Kubernetes is known to reject. An answer that is not about the Pod blocks nothing: an exceeded quota still
 // counts the running one. If there is no answer, the step fails, because the Pod may have been rejected a moment ago.
-func (e *Executor) try(ctx context.Context, pod *corev1.Pod, step steps.Step) error {
+func (e *Executor) dryRunPod(ctx context.Context, pod *corev1.Pod, step steps.Step) error {
 	if pod == nil {
 		return nil
 	}
