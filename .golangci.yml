@@ -136,6 +136,19 @@ linters:
             - {pkg: github.com/quorate/quorate/internal/operator, desc: "imports point down: move what both need below"}
             - {pkg: github.com/quorate/quorate/internal/plugin, desc: "imports point down: move what both need below"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down: move what both need below"}
+        # A Pod's program and the operator can be of different releases. What they share is a stored format.
+        pods-do-not-know-the-observation:
+          list-mode: lax
+          files:
+            - "**/cmd/quorate-archive/**"
+            - "**/internal/archive/**"
+            - "**/internal/etcd/**"
+            - "**/internal/operator/subcommands/**"
+            - "**/internal/cluster/podresult/**"
+            - "**/internal/cluster/resources/metadata/**"
+            - "!$test"
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/cluster/state, desc: "this runs in Pods: report through podresult"}
         # In the planner, they point from the list to rules, procedures, the planner and facts.
         rules-stand-alone:
           list-mode: lax

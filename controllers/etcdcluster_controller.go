@@ -97,8 +97,10 @@ func NewEtcdClusterReconciler(env Environment, opts Options) *EtcdClusterReconci
 	r.Observer = &observe.Observer{
 		Live: env.Live, Etcd: env.Etcd, Prober: env.Prober, Sources: env.Sources, Credentials: env.Credentials,
 		Now: env.Now, APITime: opts.APITime, Operations: operations, Cache: env.Client,
-		DefaultVersion: opts.DefaultVersion, ImageRepository: opts.ImageRepository, PlatformIDs: opts.PlatformIDs,
-		OperatorImage: opts.OperatorImage, OperatorPullSecrets: opts.OperatorPullSecrets,
+		PodSettings: state.PodSettings{
+			OperatorImage: opts.OperatorImage, ImageRepository: opts.ImageRepository, PlatformIDs: opts.PlatformIDs,
+		},
+		DefaultVersion: opts.DefaultVersion, OperatorPullSecrets: opts.OperatorPullSecrets,
 		OperatorNamespace: opts.OperatorNamespace,
 		Nodes:             opts.Nodes, Namespaces: opts.Namespaces, DefaultPeerAddresses: opts.DefaultPeerAddresses,
 	}

@@ -18,7 +18,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -64,10 +64,10 @@ func exitCode(args []string, err error) int {
 }
 
 // failureOf is what the operator learns of an error.
-func failureOf(err error) state.AgentFailure {
-	failure := state.AgentFailure{Message: err.Error()}
+func failureOf(err error) podresult.Failure {
+	failure := podresult.Failure{Message: err.Error()}
 	if t, refused := archive.Fallback(err); refused > 0 {
-		failure.Fallback = &state.Fallback{Lineage: t.Lineage, Revision: t.Revision}
+		failure.Fallback = &podresult.Fallback{Lineage: t.Lineage, Revision: t.Revision}
 	}
 	return failure
 }

@@ -10,7 +10,8 @@ import (
 	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/internal/etcd/takeover"
@@ -64,12 +65,12 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 	}
 	report, err := run(ctx, job)
 	if size, is := errors.AsType[outgrown](err); is {
-		return salvage.WriteReport(state.SeedReport{Outgrown: int64(size)})
+		return podresult.Write(podresult.SeedReport{Outgrown: int64(size)})
 	}
 	if err != nil {
 		return err
 	}
-	return salvage.WriteReport(report)
+	return podresult.Write(report)
 }
 
 func jobFlags(fs *flag.FlagSet, job *salvage.Job) {
@@ -125,7 +126,7 @@ func starts(database, version string) error {
 	if err != nil {
 		return err
 	}
-	if !state.StartsOn(version, needed) {
+	if !releases.StartsOn(version, needed) {
 		return salvage.Refuse(fmt.Errorf("the data needs etcd %s or newer, but the cluster would run etcd %s: set "+
 			"spec.version to a release of %s", needed, version, needed))
 	}

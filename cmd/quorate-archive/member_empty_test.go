@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
@@ -49,7 +49,7 @@ func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 			if err == nil || o.startsEmpty(err) != tt.starts {
 				t.Fatalf("the error is %v, and the cluster starts empty: %t", err, o.startsEmpty(err))
 			}
-			if code := exitCode([]string{"restore-member"}, err); tt.waits && code != state.ExitRefused {
+			if code := exitCode([]string{"restore-member"}, err); tt.waits && code != podresult.ExitRefused {
 				t.Errorf("the exit code is %d, want that of a refusal", code)
 			}
 		})

@@ -13,7 +13,8 @@ import (
 	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -40,25 +41,25 @@ func (i *inspection) run(ctx context.Context, at place) error {
 	if ctx.Err() != nil {
 		return fmt.Errorf("inspect the archive: %w", ctx.Err())
 	}
-	return salvage.WriteReport(report)
+	return podresult.Write(report)
 }
 
 // report calls the archive unknown unless its content is at fault. Wrong credentials or keys say nothing about it.
-func (i *inspection) report(ctx context.Context, at place) state.DataReport {
-	r, err := salvage.WithProgress(ctx, func(ctx context.Context) (state.DataReport, error) { return i.try(ctx, at) })
+func (i *inspection) report(ctx context.Context, at place) podresult.DataReport {
+	r, err := salvage.WithProgress(ctx, func(ctx context.Context) (podresult.DataReport, error) { return i.try(ctx, at) })
 	switch {
 	case err == nil:
 	case errors.Is(err, archive.ErrEmpty):
 		r.Empty = true
 	case archive.IsRefusal(err) && !errors.Is(err, store.ErrRefused) && !errors.Is(err, archive.ErrNoKey):
-		r.Problem = state.Truncate(err.Error(), salvage.MaxReason)
+		r.Problem = reasons.Shorten(err.Error(), salvage.MaxReason)
 	default:
-		r.Unknown = state.Truncate(err.Error(), salvage.MaxReason)
+		r.Unknown = reasons.Shorten(err.Error(), salvage.MaxReason)
 	}
 	return r
 }
 
-func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err error) {
+func (i *inspection) try(ctx context.Context, at place) (r podresult.DataReport, err error) {
 	storage, err := at.Open()
 	if err != nil {
 		return r, err

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -19,7 +19,7 @@ func (o *fillOptions) reportMinor(ctx context.Context, at place, snapshot, work 
 	if err != nil && !o.startsEmpty(err) {
 		return err
 	}
-	return salvage.WriteReport(state.SeedReport{Minor: &minor})
+	return podresult.Write(podresult.SeedReport{Minor: &minor})
 }
 
 // snapshotMinor has to download the file, which has no description.

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 // snapshot stores a copy of a cluster, runs a restore test on it, names it if a name is given, and reports the result.
@@ -38,7 +38,7 @@ func snapshot(ctx context.Context, fs *commandLine) error {
 	if made == nil {
 		return failed
 	}
-	return errors.Join(failed, salvage.WriteReport(*made))
+	return errors.Join(failed, podresult.Write(*made))
 }
 
 // snapshotRequest is what the flags of the snapshot command ask for.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/act"
 	"github.com/quorate/quorate/internal/operator/backups/observe"
@@ -163,7 +164,10 @@ func (r *Reconciler) observer() observe.Observer {
 	return observe.Observer{
 		Client: r.Client, Live: r.Live, Cache: r.Cache, KnowsBackups: r.knowsBackups, Query: r.Query, Memory: &r.observed,
 		Operator: backups.Operator{
-			Image: r.Image, EtcdRepository: r.EtcdRepository, DefaultVersion: r.DefaultVersion, PlatformIDs: r.PlatformIDs,
+			PodSettings: state.PodSettings{
+				OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
+			},
+			DefaultVersion: r.DefaultVersion,
 		},
 	}
 }

@@ -29,7 +29,7 @@ func TestReconcile_KeepsAJobUntilTheStatusHasItsResult(t *testing.T) {
 	c.Object.Status.Endpoints, c.Object.Status.Version = []string{"https://demo-0"}, new("3.6.16")
 	a.Spec.ClusterName, a.Spec.Snapshots = c.Object.Name, &v1alpha1.ArchiveSnapshots{Schedule: "@daily"}
 	a.Namespace = c.Object.Namespace
-	cronJob := jobs.ArchiveKeeper(c, a, nil)
+	cronJob := jobs.ArchiveKeeper(c.Object, c.PodSettings, a, nil)
 	job := jobs.FirstSnapshot(a, cronJob)
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: a.Namespace, Name: "attempt", Labels: job.Spec.Template.Labels,

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/act"
 	"github.com/quorate/quorate/internal/operator/backups/observe"
@@ -121,7 +122,7 @@ func (r *Reconciler) clearJobs(ctx context.Context, b *v1alpha1.EtcdBackup) erro
 
 func (r *Reconciler) observer() observe.Observer {
 	return observe.Observer{Client: r.Client, Live: r.Live, Operator: backups.Operator{
-		Image: r.Image, EtcdRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
+		PodSettings: state.PodSettings{OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs},
 	}}
 }
 

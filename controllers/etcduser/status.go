@@ -140,7 +140,7 @@ func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster)
 	}
 	s.Endpoints, s.ServiceURL = c.Status.Endpoints, new(metadata.ClientServiceURL(c))
 	if version := c.Status.Version; version != nil {
-		s.Image = new(member.Image(&state.Cluster{Object: c, ImageRepository: r.ImageRepository}, *version))
+		s.Image = new(member.ImageOf(c, r.ImageRepository, *version))
 	}
 }
 

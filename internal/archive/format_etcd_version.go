@@ -10,7 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -30,7 +30,7 @@ func NeededMinor(path string) (string, error) {
 			if bucket == nil {
 				continue
 			}
-			if minor := state.Minor(string(bucket.Get([]byte(at.key)))); needed == "" || state.Older(needed, minor) {
+			if minor := releases.Minor(string(bucket.Get([]byte(at.key)))); needed == "" || releases.Older(needed, minor) {
 				needed = minor
 			}
 		}
@@ -49,11 +49,11 @@ func (p Point) Minor(ctx context.Context, storage store.Store) (string, error) {
 	release, since := p.Path.Full.Etcd, p.Path.Full.sourceTaken()
 	for _, proof := range proofs {
 		if proof.Etcd != "" && proof.Revision <= p.Path.Revision && proof.At.After(since) &&
-			!state.Older(proof.Etcd, p.Path.Full.Etcd) {
+			!releases.Older(proof.Etcd, p.Path.Full.Etcd) {
 			release, since = proof.Etcd, proof.At
 		}
 	}
-	return state.Minor(release), nil
+	return releases.Minor(release), nil
 }
 
 // releaseTime is how long one member may take to report its version before the next one is asked.

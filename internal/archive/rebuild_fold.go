@@ -14,7 +14,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -53,7 +53,7 @@ type Folded struct {
 	// Proven reports whether the data matched the hash that the etcd members reported.
 	Proven bool
 	// Digest summarizes the keys that a member's database must contain.
-	Digest state.DataDigest
+	Digest podresult.DataDigest
 }
 
 // writeSnapshot writes the state of a path to a new snapshot file. The full copy's file is consumed, because it can

@@ -6,7 +6,8 @@ import (
 	"path/filepath"
 
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -34,13 +35,13 @@ func FindForRecovery(ctx context.Context, storage store.Store, t Target) (Point,
 // last state before them, and reports what that lacks.
 func InspectNewest(
 	ctx context.Context, storage store.Store, t Target, work, out string, at ...int64,
-) (report state.DataReport, err error) {
+) (report podresult.DataReport, err error) {
 	point, err := FindForRecovery(ctx, storage, t)
 	if err == nil {
 		report, err = Inspect(ctx, storage, point, work, out, at...)
 	}
 	if earlier, refused := Fallback(err); refused > 0 {
-		why := state.Truncate(err.Error(), salvage.MaxReason)
+		why := reasons.Shorten(err.Error(), salvage.MaxReason)
 		report, err = InspectNewest(ctx, storage, earlier, work, out, at...)
 		report.Incomplete, report.Reached = why, refused
 	}
@@ -51,8 +52,8 @@ func InspectNewest(
 // reaches back to the compaction of the full copy, and includes the revisions listed in at.
 func Inspect(
 	ctx context.Context, storage store.Store, p Point, work, out string, at ...int64,
-) (state.DataReport, error) {
-	report := state.DataReport{Lineage: p.Lineage.ID, ClusterID: p.Lineage.Cluster, Time: p.Time}
+) (podresult.DataReport, error) {
+	report := podresult.DataReport{Lineage: p.Lineage.ID, ClusterID: p.Lineage.Cluster, Time: p.Time}
 	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
 	defer func() { _ = os.Remove(base) }() // a leftover only wastes space

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // sourceAt returns the copy that determines what no watch reports at a revision: users, roles and etcd's version. It is
@@ -34,7 +34,7 @@ func (f Full) isOutdatedBy(source Full) bool {
 	if f.Size == 0 {
 		return false // its description is lost, so it is judged after the download
 	}
-	downgraded := state.Older(state.Minor(source.Etcd), state.Minor(f.Etcd)) &&
+	downgraded := releases.Older(releases.Minor(source.Etcd), releases.Minor(f.Etcd)) &&
 		!f.SourceTaken.IsZero() && f.SourceTaken.Before(source.sourceTaken())
 	return f.Authentication < source.Authentication || downgraded
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -41,7 +42,7 @@ func TestDefragmentation_PausedThenCrashed(t *testing.T) {
 		}
 		return ""
 	})
-	if b := metadata.BackoffIn(c.volumeOf(pod).Annotations, metadata.AnnotationDefragmentationRestart); b.Count != 1 {
+	if b := state.BackoffIn(c.volumeOf(pod).Annotations, metadata.AnnotationDefragmentationRestart); b.Count != 1 {
 		t.Errorf("its PVC records %+v, want one attempt", b)
 	}
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // gateway enables the JSON gateway.
@@ -44,7 +43,7 @@ func TestPatroni_KeepsLeaderWithPassword(t *testing.T) {
 	w.localOnly()
 	installed, _ := w.Run(w.ctx, "patroni", "--version") // c.patroni handles a missing Patroni
 	_, installed, _ = strings.Cut(strings.TrimSpace(installed), " ")
-	old, release := state.Older(installed, "4.1.1"), releases.Etcd36
+	old, release := releases.Older(installed, "4.1.1"), releases.Etcd36
 	if old {
 		release = releases.Etcd35
 	}

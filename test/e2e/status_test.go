@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
@@ -26,7 +27,7 @@ func TestStatus_VersionTypoReportedUntilReverted(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	good := ptr.Deref(c.ready().Status.Version, "")
-	typo := state.Minor(good) + ".971"
+	typo := releases.Minor(good) + ".971"
 	c.edit(version(typo))
 	// The reason is ImageNotFound where the nodes can reach the registry, and ImageNotPulled where they cannot.
 	obj := c.await("waiting for the pull to fail", func(obj *v1alpha1.EtcdCluster) string {

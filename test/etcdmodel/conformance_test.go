@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -99,13 +99,13 @@ func (s *scenario) bootstrap() {
 	want := map[uint64]string{}
 	ids := []uint64(nil)
 	for _, name := range names {
-		id := state.BootstrapMemberID(s.peerURL(name), s.token())
+		id := etcdid.BootstrapMemberID(s.peerURL(name), s.token())
 		want[id], ids = name, append(ids, id)
 	}
 	for _, name := range names {
-		if got := s.status(name); got.ClusterID != state.BootstrapClusterID(ids) || want[got.MemberID] != name {
+		if got := s.status(name); got.ClusterID != etcdid.BootstrapClusterID(ids) || want[got.MemberID] != name {
 			s.Errorf("%s is member %x of cluster %x, want one of %x in %x", name, got.MemberID, got.ClusterID, want,
-				state.BootstrapClusterID(ids))
+				etcdid.BootstrapClusterID(ids))
 		}
 	}
 	s.wantMembers("a voter", "b voter", "c voter")
@@ -150,7 +150,7 @@ func (s *scenario) addLearner() {
 	id, before, after := s.mustAdd("d")
 	possible := []uint64(nil)
 	for second := before.Unix(); second <= after.Unix(); second++ {
-		possible = append(possible, state.BootstrapMemberID(s.peerURL("d"), strconv.FormatInt(second, 10)))
+		possible = append(possible, etcdid.BootstrapMemberID(s.peerURL("d"), strconv.FormatInt(second, 10)))
 	}
 	if !slices.Contains(possible, id) {
 		s.Errorf("the learner is member %x, want one of %x", id, possible)

@@ -17,6 +17,7 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/datadir"
@@ -260,7 +261,7 @@ func (w *world) defragment(m *server) {
 func (w *world) awaitVersion(minor int) {
 	w.awaitState("the cluster version is "+minorName(minor), func(c *state.Cluster) bool {
 		return c.Etcd.ClusterVersion == minorName(minor) && every(c, func(m state.Member) bool {
-			return m.Probe.Version == release(5) || state.Minor(m.Probe.StorageVersion) == minorName(minor)
+			return m.Probe.Version == release(5) || releases.Minor(m.Probe.StorageVersion) == minorName(minor)
 		})
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -134,7 +135,7 @@ func (w *world) newServer() *server {
 	}
 	m.Name, m.ClientURL, m.PeerURL = fmt.Sprint("demo-", m.slot), w.url(m, 0), w.url(m, 1)
 	m.Dir = filepath.Join(w.dir, fmt.Sprint(m.Name, "-", len(w.history)))
-	m.id = state.BootstrapMemberID(m.PeerURL, w.token())
+	m.id = etcdid.BootstrapMemberID(m.PeerURL, w.token())
 	return m
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -74,7 +75,7 @@ func TestAdvice_ReleaseCrashesBeforeUpgrade(t *testing.T) {
 
 func TestAdvice_DataOfLaterVersion(t *testing.T) {
 	w := atRestWith(t, 1, release("3.6.16"))
-	w.exits(fatal("invalid downgrade"), func(p *corev1.Pod) bool { return state.Minor(versionOf(p.Spec.Containers[0].Image)) == "3.6" })
+	w.exits(fatal("invalid downgrade"), func(p *corev1.Pod) bool { return releases.Minor(versionOf(p.Spec.Containers[0].Image)) == "3.6" })
 	w.deletePods("demo-0")
 	w.follow(advice.Follows(t, reasons.UseReleaseOfMinor), func(text string) {
 		w.edit(release(w.named(text, "release of ") + ".3"))

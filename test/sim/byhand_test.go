@@ -10,8 +10,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // This file acts as a user who does what the status asks for, where the operator does not do it automatically. When
@@ -129,7 +129,7 @@ func (w *world) sharesTemplate(pod *corev1.Pod) bool {
 func (w *world) launchedToCrash() string {
 	for _, pod := range view[*corev1.Pod](w.store) {
 		for _, v := range versions() {
-			if has := versionOf(pod.Spec.Containers[0].Image); crashes(has) && state.Minor(has) == state.Minor(v) {
+			if has := versionOf(pod.Spec.Containers[0].Image); crashes(has) && releases.Minor(has) == releases.Minor(v) {
 				return v
 			}
 		}

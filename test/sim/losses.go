@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -28,13 +29,13 @@ type losses struct {
 	// vault is what the cluster's EtcdArchive holds, if it has one.
 	vault vault
 	// descents are the origins that restores and recoveries have written, by the ID of the new cluster.
-	descents map[uint64]state.Descent
+	descents map[uint64]podresult.Descent
 }
 
 func newLosses() losses {
 	return losses{
 		kept: map[types.UID]bool{}, lost: map[uint64]truth{}, gone: map[string]*corev1.PersistentVolume{},
-		agreed: map[string]bool{}, recovered: map[string]bool{}, descents: map[uint64]state.Descent{},
+		agreed: map[string]bool{}, recovered: map[string]bool{}, descents: map[uint64]podresult.Descent{},
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // podTest recognizes the Pods that have a mistake, from what a kubelet would read.
@@ -74,8 +74,8 @@ func anyImage(bad func(string) bool) podTest {
 // missingRelease asks for a release that many minor versions away, as far as there is one.
 func missingRelease(minors int) func(*world) podTest {
 	return func(w *world) podTest {
-		at := slices.IndexFunc(versions(), func(v string) bool { return state.Minor(v) == state.Minor(w.latch().Version) })
-		typo := state.Minor(versions()[min(max(at+minors, 0), len(versions())-1)]) + ".71"
+		at := slices.IndexFunc(versions(), func(v string) bool { return releases.Minor(v) == releases.Minor(w.latch().Version) })
+		typo := releases.Minor(versions()[min(max(at+minors, 0), len(versions())-1)]) + ".71"
 		w.kube.unpullable[typo] = true
 		w.editVersion(typo)
 		return anyImage(func(image string) bool { return strings.HasSuffix(image, typo) })

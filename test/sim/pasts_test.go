@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/advice"
@@ -38,7 +39,7 @@ var pasts = map[string]func(*draws, *world){
 		scale(w, pick(r, "to", slices.DeleteFunc([]int32{1, 3, 5}, func(n int32) bool { return n == *w.cluster().Spec.Replicas })))
 	},
 	"an upgrade": func(_ *draws, w *world) {
-		w.editVersion(map[string]string{"3.5": "3.6.14", "3.6": "3.7.2", "3.7": "3.7.3"}[state.Minor(w.latch().Version)])
+		w.editVersion(map[string]string{"3.5": "3.6.14", "3.6": "3.7.2", "3.7": "3.7.3"}[releases.Minor(w.latch().Version)])
 	},
 	"a rollback": func(_ *draws, w *world) {
 		w.askRestore(int64(len(w.restores.done)+1), withConsent)

@@ -3,19 +3,19 @@ package sim
 import (
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // listensInPlainText reports whether the Pod's etcd listens on http for its peers.
 func listensInPlainText(pod *corev1.Pod) bool {
-	return state.PlainURL(argument(pod, "--listen-peer-urls="))
+	return metadata.PlainURL(argument(pod, "--listen-peer-urls="))
 }
 
 // checkPeerURLUpdate: a peer URL changes only to https, only without a learner, and only while every member can dial
 // https and every other member can be dialed.
 func (w *world) checkPeerURLUpdate(call etcdmodel.Call) {
-	if !state.SecureURL(call.PeerURL) {
+	if !metadata.SecureURL(call.PeerURL) {
 		w.fail("the peer URL of member %x is changed to %s", call.ID, call.PeerURL)
 	}
 	t := w.truth()
@@ -30,7 +30,7 @@ func (w *world) checkPeerURLUpdate(call etcdmodel.Call) {
 		case !listed:
 		case p.c.paths.peerCert == "":
 			w.fail("the peer URL of member %x is changed to https, which %s cannot dial", call.ID, p.pod.Name)
-		case s.MemberID != call.ID && state.SecureURL(s.ListedURL) && listensInPlainText(p.pod):
+		case s.MemberID != call.ID && metadata.SecureURL(s.ListedURL) && listensInPlainText(p.pod):
 			w.fail("the peer URL of member %x is changed while %s cannot be dialed either", call.ID, p.pod.Name)
 		}
 	}
@@ -39,7 +39,7 @@ func (w *world) checkPeerURLUpdate(call etcdmodel.Call) {
 // checkListener: a member listens on https only if etcd lists it so, or was asked to.
 func (w *world) checkListener(pod *corev1.Pod) {
 	s, _ := w.etcd.State(string(pod.UID))
-	if state.PlainURL(s.ListedURL) && !listensInPlainText(pod) && !w.secured[s.MemberID] {
+	if metadata.PlainURL(s.ListedURL) && !listensInPlainText(pod) && !w.secured[s.MemberID] {
 		w.fail("%s listens on https, although its peers dial %s", pod.Name, s.ListedURL)
 	}
 }
@@ -47,12 +47,12 @@ func (w *world) checkListener(pod *corev1.Pod) {
 // plainTextLeft says what still uses plain text in a cluster with TLS; empty if nothing does.
 func (w *world) plainTextLeft() string {
 	for _, p := range w.runningPods() {
-		if s, _ := w.etcd.State(string(p.pod.UID)); state.PlainURL(s.ListedURL) || listensInPlainText(p.pod) {
+		if s, _ := w.etcd.State(string(p.pod.UID)); metadata.PlainURL(s.ListedURL) || listensInPlainText(p.pod) {
 			return p.pod.Name + " has an http peer URL"
 		}
 	}
 	for _, url := range w.cluster().Status.Endpoints {
-		if state.PlainURL(url) {
+		if metadata.PlainURL(url) {
 			return "the status has the endpoint " + url
 		}
 	}

@@ -67,8 +67,8 @@ func plainTextMutants() []mutant {
 			breaks: "a member listens on the URL that its peers dial",
 			themes: "tls-change",
 			edits: []mutation{{
-				"internal/cluster/resources/member/flags.go", "!state.PlainURL(r.incarnation.PeerURL))",
-				"(MUTANT || !state.PlainURL(r.incarnation.PeerURL)))",
+				"internal/cluster/resources/member/flags.go", "!metadata.PlainURL(r.incarnation.PeerURL))",
+				"(MUTANT || !metadata.PlainURL(r.incarnation.PeerURL)))",
 			}},
 		},
 	}

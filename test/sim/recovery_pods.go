@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // operatorImage is the image of the Pods that inspect volumes and salvage data.
@@ -82,7 +82,7 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 	var report any = k.world.withDescent(inspect(disks[0]))
 	if pod.Labels[metadata.ComponentLabel] == metadata.ComponentSalvage {
 		if why := otherLog(pod, disks[0]); why != "" {
-			k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: why})
+			k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: podresult.ExitRefused, Message: why})
 			return
 		}
 		report = k.salvage(pod, disks[0], disks[1])
@@ -118,15 +118,15 @@ func otherLog(pod *corev1.Pod, d *disk) string {
 }
 
 // inspect returns what inspect-data would report.
-func inspect(d *disk) state.DataReport {
+func inspect(d *disk) podresult.DataReport {
 	if d.damaged {
-		return state.DataReport{Problem: "the write-ahead log cannot be read"}
+		return podresult.DataReport{Problem: "the write-ahead log cannot be read"}
 	}
 	r, found := d.dir.Inspect()
 	if !found {
-		return state.DataReport{Empty: true}
+		return podresult.DataReport{Empty: true}
 	}
-	return d.flaw.apply(d, state.DataReport{
+	return d.flaw.apply(d, podresult.DataReport{
 		ClusterID: r.ClusterID, MemberID: r.MemberID, Term: r.Term, Commit: r.Commit, LastTerm: r.LastTerm,
 		LastIndex: r.LastIndex, Voters: r.Voters, Names: r.Names, Size: r.InUse,
 	})
@@ -135,12 +135,14 @@ func inspect(d *disk) state.DataReport {
 func readable(d *disk) bool { return inspect(d).IsUsable() }
 
 // salvage is what salvage-data would do. No member of the lost cluster may run meanwhile.
-func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SeedReport {
+func (k *kube) salvage(pod *corev1.Pod, from, into *disk) podresult.SeedReport {
 	k.world.checkSalvage(pod, from, into)
 	k.world.etcd.Salvage(from.dir, into.dir, option(pod, "--new-name="), option(pod, "--new-peer-url="),
 		option(pod, "--new-token="))
 	k.world.recordDescent(into, true)
-	return state.SeedReport{QuorumLossID: option(pod, "--quorum-loss-id="), Digest: state.DataDigest{Hash: "the same"}}
+	return podresult.SeedReport{
+		QuorumLossID: option(pod, "--quorum-loss-id="), Digest: podresult.DataDigest{Hash: "the same"},
+	}
 }
 
 // option returns an option of a helper's command.

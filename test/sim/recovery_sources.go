@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -30,11 +31,11 @@ const (
 )
 
 // apply completes the report on a disk's log with what the inspection finds in its database.
-func (f flaw) apply(d *disk, r state.DataReport) state.DataReport {
+func (f flaw) apply(d *disk, r podresult.DataReport) podresult.DataReport {
 	values, committed := d.dir.Values()
 	switch f {
 	case unreadable:
-		return state.DataReport{Unknown: "input/output error"}
+		return podresult.DataReport{Unknown: "input/output error"}
 	case torn:
 		values[0] = "torn"
 	case withoutWAL:
@@ -46,8 +47,8 @@ func (f flaw) apply(d *disk, r state.DataReport) state.DataReport {
 }
 
 // fingerprintOf describes data in which each revision adds one value.
-func fingerprintOf(values []string) state.Fingerprint {
-	f := state.Fingerprint{Revision: int64(len(values) + 1), Keys: len(values), Hashes: map[int64]uint32{}}
+func fingerprintOf(values []string) podresult.Fingerprint {
+	f := podresult.Fingerprint{Revision: int64(len(values) + 1), Keys: len(values), Hashes: map[int64]uint32{}}
 	var hash uint32
 	for i, value := range values {
 		if hash = crc32.Update(hash, crc32.IEEETable, []byte(value)); len(values)-i <= 32 {
@@ -79,14 +80,14 @@ func (v vault) revision() int64 { return int64(len(v.values) + 1) }
 // segmentMissing is why an archive cannot be restored to its end.
 const segmentMissing = "the newest revision cannot be restored: a segment is missing"
 
-func (v vault) inspect() state.DataReport {
+func (v vault) inspect() podresult.DataReport {
 	switch {
 	case v.away:
-		return state.DataReport{Unknown: storeError}
+		return podresult.DataReport{Unknown: storeError}
 	case len(v.values) == 0:
-		return state.DataReport{Empty: true}
+		return podresult.DataReport{Empty: true}
 	}
-	r := state.DataReport{ClusterID: v.cluster, Lineage: "lineage", Size: v.size, Fingerprint: fingerprintOf(v.values)}
+	r := podresult.DataReport{ClusterID: v.cluster, Lineage: "lineage", Size: v.size, Fingerprint: fingerprintOf(v.values)}
 	if v.beyondHole > 0 {
 		r.Incomplete, r.Reached = segmentMissing, v.revision()+v.beyondHole
 	}
@@ -137,7 +138,7 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 		w.etcd.Salvage(w.dataWith(v.values, option(pod, "--etcd-version=")), disks[0].dir,
 			option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
 		w.recordDescent(disks[0], true)
-		report = state.SeedReport{QuorumLossID: option(pod, "--id=")}
+		report = podresult.SeedReport{QuorumLossID: option(pod, "--id=")}
 	}
 	message, err := json.Marshal(report)
 	must(err)
@@ -147,10 +148,10 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 
 // refuseBeyond ends the Pod as restore-member does if the segment after this revision is missing.
 func (k *kube) refuseBeyond(pod *corev1.Pod, revision int64) {
-	failure := state.AgentFailure{Message: segmentMissing}
-	failure.Fallback = &state.Fallback{Lineage: "lineage", Revision: revision}
+	failure := podresult.Failure{Message: segmentMissing}
+	failure.Fallback = &podresult.Fallback{Lineage: "lineage", Revision: revision}
 	k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{
-		ExitCode: state.ExitRefused, Message: failure.TerminationMessage(),
+		ExitCode: podresult.ExitRefused, Message: failure.TerminationMessage(),
 	})
 }
 
@@ -162,9 +163,10 @@ func (k *kube) exceedsQuota(pod *corev1.Pod, size int64) bool {
 	case size < quota:
 		return false
 	case option(pod, "--max-quota=") == "":
-		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: tooLarge})
+		k.endHelper(pod, corev1.PodRunning,
+			corev1.ContainerStateTerminated{ExitCode: podresult.ExitRefused, Message: tooLarge})
 	default:
-		message, err := json.Marshal(state.SeedReport{Outgrown: size})
+		message, err := json.Marshal(podresult.SeedReport{Outgrown: size})
 		must(err)
 		k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 	}
@@ -177,11 +179,11 @@ const tooLarge = "the database exceeds the quota of the cluster"
 // recordDescent writes the origin into the data of a new cluster.
 func (w *world) recordDescent(into *disk, recovered bool) {
 	if w.formed != 0 {
-		w.losses.descents[into.dir.ClusterID()] = state.Descent{Replaces: w.formed, At: w.now, Recovered: recovered}
+		w.losses.descents[into.dir.ClusterID()] = podresult.Descent{Replaces: w.formed, At: w.now, Recovered: recovered}
 	}
 }
 
-func (w *world) withDescent(r state.DataReport) state.DataReport {
+func (w *world) withDescent(r podresult.DataReport) podresult.DataReport {
 	r.Descent = w.losses.descents[r.ClusterID]
 	return r
 }

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -117,7 +117,8 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 		return
 	}
 	if revision == 0 && !slices.Contains(pod.Spec.Containers[0].Command, "--start-if-empty") {
-		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: noBackup})
+		k.endHelper(pod, corev1.PodRunning,
+			corev1.ContainerStateTerminated{ExitCode: podresult.ExitRefused, Message: noBackup})
 		return
 	}
 	if last := w.restores.holeAfter; last > 0 && revision > last {
@@ -125,7 +126,7 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 		return
 	}
 	if readsMinor(pod) {
-		message, err := json.Marshal(state.SeedReport{Minor: &w.restores.minor})
+		message, err := json.Marshal(podresult.SeedReport{Minor: &w.restores.minor})
 		must(err)
 		k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 		return
@@ -138,7 +139,7 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 		option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
 	w.recordDescent(into, false)
 	w.discarded[into.dir.ClusterID()] = true // the copy may be deleted until the latch names its cluster
-	message, err := json.Marshal(state.SeedReport{QuorumLossID: option(pod, "--id="), Empty: revision == 0})
+	message, err := json.Marshal(podresult.SeedReport{QuorumLossID: option(pod, "--id="), Empty: revision == 0})
 	must(err)
 	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 }

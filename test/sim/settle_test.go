@@ -11,9 +11,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 func create(w *world, replicas int32, ephemeral bool, more ...func(*v1alpha1.EtcdClusterSpec)) {
@@ -120,7 +120,7 @@ func (w *world) onlyMemberRanLaterMinor() bool {
 		return false
 	}
 	ran := w.kube.containers[pods[0].UID].ran
-	return crashes(ran) && state.Older(state.Minor(w.latch().Version), state.Minor(versionOf(ran)))
+	return crashes(ran) && releases.Older(releases.Minor(w.latch().Version), releases.Minor(versionOf(ran)))
 }
 
 // correctMistakes reverts the edits with which members cannot run.

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd"
 	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 )
@@ -37,7 +38,7 @@ type source struct {
 	disarmed []time.Time
 	// authentication and view are what a copy of it shows.
 	authentication bool
-	view           state.ClientView
+	view           podresult.ClientView
 	// cutOff keeps the operator from connecting, and denies from signing in. Pods still can.
 	cutOff, denies bool
 }
@@ -87,7 +88,7 @@ func (s *source) serving() *sourceMember {
 
 func (s *source) fenced() bool { return slices.ContainsFunc(s.alarms, isFence) }
 
-func isFence(a etcd.Alarm) bool { return state.IsFence(a.MemberID) }
+func isFence(a etcd.Alarm) bool { return etcdid.IsFence(a.MemberID) }
 
 func (s *source) raise(a etcd.Alarm) {
 	if !slices.Contains(s.alarms, a) {

@@ -12,8 +12,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
@@ -41,7 +42,7 @@ type program struct {
 	copied *sourceCopy
 	after  *etcdsource.Answer
 	// report and err are its result.
-	report state.SeedReport
+	report podresult.SeedReport
 	err    error
 }
 
@@ -57,7 +58,7 @@ type sourceCopy struct {
 	lifted bool
 	// sole reports whether the source lost its data while the takeover relied on this copy.
 	sole   bool
-	report state.SeedReport
+	report podresult.SeedReport
 }
 
 // isCopier distinguishes a Pod whose source is a URL from one that salvages a directory.
@@ -71,7 +72,7 @@ func hexOption(pod *corev1.Pod, flag string) uint64 {
 	return id
 }
 
-func fenceOf(pod *corev1.Pod) uint64 { return state.FenceID(hexOption(pod, "--new-member-id=")) }
+func fenceOf(pod *corev1.Pod) uint64 { return etcdid.FenceID(hexOption(pod, "--new-member-id=")) }
 
 func (m *takeoverModel) programOf(pod *corev1.Pod) *program {
 	for _, p := range m.programs {
@@ -138,7 +139,7 @@ func (p *program) exit(pod *corev1.Pod) {
 	case errors.Is(p.err, errKilled):
 		how.ExitCode = 137
 	case salvage.Refused(p.err):
-		how.ExitCode = state.ExitRefused
+		how.ExitCode = podresult.ExitRefused
 	}
 	how.Message = p.err.Error()
 	k.endHelper(pod, corev1.PodRunning, how)
@@ -199,7 +200,7 @@ func (p *program) run() error {
 	if err != nil {
 		return err
 	}
-	p.report = state.SeedReport{QuorumLossID: option(p.pod, "--id="), Source: &state.SourceReport{
+	p.report = podresult.SeedReport{QuorumLossID: option(p.pod, "--id="), Source: &podresult.SourceReport{
 		ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
 		AuthRevision: c.AuthRevision, ShortestLease: c.ShortestLease, Members: members, Took: w.now.Sub(began),
 		Fenced: m.Exact(c), FencedAt: began, Authentication: p.connection.source.authentication,
@@ -214,7 +215,7 @@ func (p *program) run() error {
 }
 
 // open connects to a member's own URL. It accepts any cluster, which leaves the check of the ID to takeover.Copier.
-func (p *program) open() (members []state.SourceMember, err error) {
+func (p *program) open() (members []podresult.SourceMember, err error) {
 	var urls []string
 	for _, arg := range p.pod.Spec.Containers[0].Command {
 		if url, found := strings.CutPrefix(arg, "--source="); found {
@@ -225,7 +226,7 @@ func (p *program) open() (members []state.SourceMember, err error) {
 		return nil, err
 	}
 	for _, m := range p.connection.source.members {
-		member := state.SourceMember{Name: m.name}
+		member := podresult.SourceMember{Name: m.name}
 		if m.runs {
 			member.URL = m.url
 		} else if option(p.pod, "--take-over=") != "" {

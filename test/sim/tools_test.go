@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // toolActions have another tool act on a cluster at rest: a backup tool, an admission policy, a client that never
@@ -70,7 +70,7 @@ func upgradeBehindAdmission(r *draws, w *world) {
 	settle(w)
 	w.admission.deniesPatches = flip(r, "denies updates")
 	next := map[string]string{"3.5": "3.5.36", "3.6": "3.6.17", "3.7": "3.7.4"}
-	w.editVersion(next[state.Minor(*w.cluster().Status.Version)])
+	w.editVersion(next[releases.Minor(*w.cluster().Status.Version)])
 	for range 100 {
 		w.step(0)
 		for _, pod := range view[*corev1.Pod](w.store) {

@@ -7,7 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func stallClusterVersion(r *draws, w *world) {
@@ -17,7 +17,7 @@ func stallClusterVersion(r *draws, w *world) {
 // upgradeWithHungLeaders upgrades a cluster of etcd 3.5 whose next leaders do not raise the cluster version.
 func (w *world) upgradeWithHungLeaders(hung int, preferred bool) {
 	status := func() v1alpha1.EtcdClusterStatus { return w.cluster().Status }
-	if state.Minor(*status().Version) != "3.5" || len(status().Members) < 3 {
+	if releases.Minor(*status().Version) != "3.5" || len(status().Members) < 3 {
 		return
 	}
 	leader, transfers := *status().Leader, 0

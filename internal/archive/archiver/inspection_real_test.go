@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
@@ -51,9 +51,9 @@ func TestInspect_ArchiveConfirmsVolumesBeforeAndAfterIt(t *testing.T) {
 	if want := len(everything(t, c, vault.Revision)); vault.Keys != want || vault.ClusterID != after.ClusterID {
 		t.Errorf("the archive has the report %+v, want %d keys of the volume's cluster", vault, want)
 	}
-	for _, volume := range []state.DataReport{before, after} {
-		check := state.CrossCheck(map[string]state.DataReport{"volume": volume, "vault": vault})["volume"]
-		if check.String() != "verified against vault and "+state.OwnLog {
+	for _, volume := range []podresult.DataReport{before, after} {
+		check := podresult.CrossCheck(map[string]podresult.DataReport{"volume": volume, "vault": vault})["volume"]
+		if check.String() != "verified against vault and "+podresult.OwnLog {
 			t.Errorf("the volume is %q: %+v", check, volume)
 		}
 	}

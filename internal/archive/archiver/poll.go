@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // pollInterval is how often the members' metrics are read.
@@ -57,8 +57,9 @@ func (a *Archiver) applyFacts(f facts) {
 	}
 	// etcd reports its minor version only once all members run it. This version cannot read data from a newer one.
 	// A new cluster reports 3.0 until its members have compared their versions.
-	minor := state.Minor(f.version)
-	older := f.version != "" && minor != "3.0" && f.version != a.version && state.Older(minor, state.Minor(a.full.Etcd))
+	minor := releases.Minor(f.version)
+	older := f.version != "" && minor != "3.0" && f.version != a.version &&
+		releases.Older(minor, releases.Minor(a.full.Etcd))
 	a.version = f.version
 	switch {
 	case f.authentication > a.full.Authentication:

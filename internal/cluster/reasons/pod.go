@@ -9,6 +9,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 const (
@@ -16,10 +18,8 @@ const (
 	etcdContainer = "etcd"
 	// VolumeCheckContainer runs before a new member whose volume may have been used before.
 	VolumeCheckContainer = "check-volume"
-	// ExitRefused is the exit code of the operator's subcommands for an error that no retry fixes.
-	ExitRefused    = 3
-	noVolumeToBind = "didn't find available persistent volumes to bind"
-	unboundPVC     = "unbound immediate PersistentVolumeClaims"
+	noVolumeToBind       = "didn't find available persistent volumes to bind"
+	unboundPVC           = "unbound immediate PersistentVolumeClaims"
 	// clusterLabel is metadata.LabelCluster, whose package imports this one.
 	clusterLabel = "quorate.dev/cluster"
 )
@@ -61,7 +61,7 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 		return p
 	}
 	if exit := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); s.Name == VolumeCheckContainer &&
-		exit != nil && exit.ExitCode == ExitRefused {
+		exit != nil && exit.ExitCode == podresult.ExitRefused {
 		return new(VolumeNotEmpty.With(oneLine(exit.Message)))
 	}
 	w := s.State.Waiting

@@ -51,7 +51,7 @@ const (
 // release, a suffix such as -rc.1 is ignored, and an unknown version has no bugs.
 func (b *Bug) Affects(release string) bool {
 	fix, listed := b.FixedIn[minorOf(release)]
-	return listed && (fix == Unfixed || older(release, fix))
+	return listed && (fix == Unfixed || Older(release, fix))
 }
 
 // Bugs are rows of the table.
@@ -71,7 +71,7 @@ func (bugs Bugs) In(release string) Bugs {
 func (bugs Bugs) FixFor(release string) string {
 	last := ""
 	for _, b := range bugs.In(release) {
-		if fix := b.FixedIn[minorOf(release)]; last == "" || older(last, fix) {
+		if fix := b.FixedIn[minorOf(release)]; last == "" || Older(last, fix) {
 			last = fix
 		}
 	}
@@ -94,10 +94,4 @@ func minorOf(release string) string {
 		return ""
 	}
 	return fmt.Sprintf("%d.%d", v.Major(), v.Minor())
-}
-
-func older(a, b string) bool {
-	va, errA := version.ParseGeneric(a)
-	vb, errB := version.ParseGeneric(b)
-	return errA == nil && errB == nil && va.LessThan(vb)
 }

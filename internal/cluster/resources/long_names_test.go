@@ -38,9 +38,9 @@ func TestLongNames_AllObjectsAreValid(t *testing.T) {
 	a.Name, a.Spec.ClusterName, b.Name = longest, longest, longest
 	scheduled := a.DeepCopy()
 	scheduled.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "@daily"}
-	keeper := jobs.ArchiveKeeper(c, a, nil)
-	objects := append(ofLongCluster(t, c), jobs.Archiver(c, a), keeper, jobs.FirstSnapshot(scheduled, jobs.ArchiveKeeper(c, scheduled, nil)),
-		jobs.BackupJob(c, a, b))
+	keeper := jobs.ArchiveKeeper(c.Object, c.PodSettings, a, nil)
+	objects := append(ofLongCluster(t, c), jobs.Archiver(c.Object, c.PodSettings, a), keeper, jobs.FirstSnapshot(scheduled, jobs.ArchiveKeeper(c.Object, c.PodSettings, scheduled, nil)),
+		jobs.BackupJob(c.Object, c.PodSettings, a, b))
 	for _, obj := range objects {
 		kind := reflect.TypeOf(obj).Elem().Name()
 		most, limited := longestName[kind]

@@ -31,12 +31,12 @@ func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
 	pods := map[string]labels.Set{ // the operator, DNS and the storage are outside the namespace
 		"operator": {metadata.NameLabel: metadata.OperatorName, metadata.ComponentLabel: metadata.OperatorComponent},
 		"member":   member.Pod(c.Object, spectest.Bootstrapped(c.Object, 0, "3.6.17"), state.Start{}).Labels,
-		"archiver": jobs.Archiver(c, a).Spec.Template.Labels,
-		"test":     jobs.ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template.Labels,
-		"snapshot": jobs.ArchiveKeeper(c, scheduled, nil).Spec.JobTemplate.Spec.Template.Labels,
-		"backup":   jobs.BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Labels,
+		"archiver": jobs.Archiver(c.Object, c.PodSettings, a).Spec.Template.Labels,
+		"test":     jobs.ArchiveKeeper(c.Object, c.PodSettings, a, nil).Spec.JobTemplate.Spec.Template.Labels,
+		"snapshot": jobs.ArchiveKeeper(c.Object, c.PodSettings, scheduled, nil).Spec.JobTemplate.Spec.Template.Labels,
+		"backup":   jobs.BackupJob(c.Object, c.PodSettings, a, &v1alpha1.EtcdBackup{}).Spec.Template.Labels,
 		"restore":  jobs.SeedPod(c, spectest.RestoreOf(a)).Labels,
-		"list":     jobs.ArchiveList(c, "list", v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}).Labels,
+		"list":     jobs.ArchiveList(c.Object, c.PodSettings, "list", v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}).Labels,
 	}
 	for _, tt := range []struct {
 		from, to string

@@ -70,14 +70,14 @@ func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 		"an inspection":  jobs.InspectionPod(observed, "demo-0-a", "uid", "").Spec,
 		"a salvage":      jobs.SeedPod(observed, spectest.Recovery()).Spec,
 		"a restore":      jobs.SeedPod(observed, restored).Spec,
-		"an archiver":    jobs.Archiver(observed, a).Spec.Template.Spec,
-		"a restore test": jobs.ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
+		"an archiver":    jobs.Archiver(observed.Object, observed.PodSettings, a).Spec.Template.Spec,
+		"a restore test": jobs.ArchiveKeeper(observed.Object, observed.PodSettings, a, nil).Spec.JobTemplate.Spec.Template.Spec,
 		"a holder":       jobs.HolderPod(observed, "demo-0-a", "", true).Spec,
-		"a listing":      jobs.ArchiveList(observed, "list", restored.Restore.Archive).Spec,
-		"a reader":       jobs.ArchiveReader(observed, "read", restored.Restore.Archive).Spec,
-		"a relay":        jobs.UserRelay(observed, &v1alpha1.EtcdUser{}, "relay", "etcd").Spec,
+		"a listing":      jobs.ArchiveList(observed.Object, observed.PodSettings, "list", restored.Restore.Archive).Spec,
+		"a reader":       jobs.ArchiveReader(observed.Object, observed.PodSettings, "read", restored.Restore.Archive).Spec,
+		"a relay":        jobs.UserRelay(observed.Object, observed.PodSettings, &v1alpha1.EtcdUser{}, "relay", "etcd").Spec,
 		"a takeover":     jobs.SeedPod(observed, takeover).Spec,
-		"a backup":       jobs.BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
+		"a backup":       jobs.BackupJob(observed.Object, observed.PodSettings, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
 	}
 }
 

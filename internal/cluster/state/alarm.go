@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 )
 
 // Alarm is an alarm that etcd has raised.
@@ -35,7 +37,7 @@ var alarms = map[string]AlarmMeaning{
 
 // Means returns the meaning of the alarm.
 func (a Alarm) Means() AlarmMeaning {
-	if alarms[a.Type].DataDiffers && IsFence(a.ID) {
+	if alarms[a.Type].DataDiffers && etcdid.IsFence(a.ID) {
 		return AlarmMeaning{Fence: true}
 	}
 	return alarms[a.Type]

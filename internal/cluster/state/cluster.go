@@ -105,16 +105,11 @@ type Cluster struct {
 	OtherHistories []v1alpha1.Wait
 	// Archives maps each EtcdArchive in the namespace to the name of its cluster. It is nil if they are unknown.
 	Archives map[string]string
-	// ImageRepository is the default repository of the etcd image; empty means the official one.
-	ImageRepository string
-	// OperatorImage is the image of this operator, which inspections run; empty when it is not known.
-	OperatorImage string
+	PodSettings
 	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
 	OperatorPullSecrets []string
 	// OperatorNamespace is the namespace of the operator's own Pod; empty when it is not known.
 	OperatorNamespace string
-	// PlatformIDs reports whether the platform chooses the user and groups of Pods, as OpenShift does.
-	PlatformIDs bool
 	// TLS is what is known about the certificates; nil if the cluster does not use TLS.
 	TLS *TLS
 	// Authentication is the state of etcd's authentication and users.
@@ -127,6 +122,17 @@ type Cluster struct {
 	Progressed time.Time
 	// Differences caches comparisons during one decision; nil outside of a decision.
 	Differences map[Comparison]Difference `json:"-"`
+}
+
+// PodSettings are what Pods take from the operator's own settings. With an EtcdCluster, they are enough to build any
+// Pod that does not depend on the members.
+type PodSettings struct {
+	// OperatorImage is the image of this operator, which helper Pods run; empty when it is not known.
+	OperatorImage string
+	// ImageRepository is the default repository of the etcd image; empty means the official one.
+	ImageRepository string
+	// PlatformIDs reports whether the platform chooses the user and groups of Pods, as OpenShift does.
+	PlatformIDs bool
 }
 
 // Etcd is what etcd reported about the cluster as a whole.

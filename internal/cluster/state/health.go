@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // maxLag is how many committed entries a healthy member may still have to apply. etcd refuses requests at 5000
@@ -110,7 +111,7 @@ func (c *Cluster) runsWrongImage(m *Member) bool {
 // hides its version must not reach a second member. Once all members run it, nothing is gained by refusing it.
 func (c *Cluster) isUnexpectedMinor(runs, wanted string) bool {
 	known := c.Etcd.ClusterVersion
-	return Minor(runs) != Minor(wanted) && known != "" && known != Minor(runs)
+	return releases.Minor(runs) != releases.Minor(wanted) && known != "" && known != releases.Minor(runs)
 }
 
 // judgeSilence returns the health of a member that does not respond.

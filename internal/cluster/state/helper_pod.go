@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
@@ -48,7 +49,7 @@ type Inspection struct {
 	// Lacks is the resource, such as "cpu" or "pods", for lack of which the kubelet has rejected it; empty otherwise.
 	Lacks string
 	// Report is what it read; nil until it has succeeded.
-	Report *DataReport
+	Report *podresult.DataReport
 	// Orphaned reports whether no EtcdCluster owns it. It would then outlive the EtcdCluster, and keep its volume from
 	// being deleted.
 	Orphaned bool
@@ -60,12 +61,12 @@ type SeedPod struct {
 	// Authentication is the jobs.InitialAuthentication that it gives the database.
 	Authentication string
 	// Report is what it has done; nil until it has succeeded.
-	Report *SeedReport
+	Report *podresult.SeedReport
 	// Node is where it runs, and IP its address.
 	Node, IP string
 	// Failure is the error of the last attempt. It stays set while the next attempt runs.
 	Failure string
-	// Refused reports whether that attempt exited with ExitRefused.
+	// Refused reports whether that attempt exited with podresult.ExitRefused.
 	Refused bool
 	// Fallback is the last state that can be restored before the refused one; nil if none is known.
 	Fallback *v1alpha1.RestoreTarget

@@ -1,29 +1,9 @@
 package state
 
 import (
-	"crypto/sha1"
-	"encoding/binary"
 	"fmt"
-	"slices"
 	"strings"
 )
-
-// BootstrapMemberID is the member ID that etcd gives a member at bootstrap: it depends on the peer URL and the token
-// only (etcd server/etcdserver/api/membership/member.go, computeMemberID without a time).
-func BootstrapMemberID(peerURL, token string) uint64 {
-	return hashToID([]byte(peerURL + token))
-}
-
-// BootstrapClusterID is the cluster ID that etcd derives from the members that bootstrap it
-// (etcd server/etcdserver/api/membership/cluster.go, genID).
-func BootstrapClusterID(memberIDs []uint64) uint64 {
-	sorted := slices.Sorted(slices.Values(memberIDs))
-	b := make([]byte, 0, 8*len(sorted))
-	for _, id := range sorted {
-		b = binary.BigEndian.AppendUint64(b, id)
-	}
-	return hashToID(b)
-}
 
 // Token is etcd's --initial-cluster-token of a bootstrap: the lineage, which all generations of one latch share, and
 // the generation.
@@ -38,11 +18,6 @@ func BaseToken(token string) string {
 		return token[:i]
 	}
 	return token
-}
-
-func hashToID(b []byte) uint64 {
-	sum := sha1.Sum(b)
-	return binary.BigEndian.Uint64(sum[:8])
 }
 
 // InitialCluster renders etcd's --initial-cluster from members in the order of their slots.
@@ -123,8 +98,8 @@ type Start struct {
 	// Node pins the Pod to a node; empty leaves it to the scheduler, which then favors PreferredNode.
 	Node          string
 	PreferredNode string
-	// ImageRepository is the operator's own; see Cluster.ImageRepository.
+	// ImageRepository is the operator's own; see PodSettings.
 	ImageRepository string
-	// PlatformIDs leaves user and groups to the platform; see Cluster.PlatformIDs.
+	// PlatformIDs leaves user and groups to the platform; see PodSettings.
 	PlatformIDs bool
 }

@@ -61,3 +61,6 @@ type Latch struct {
 // Formed reports whether a quorum was ever seen. From then on there may be acknowledged data, so nothing is
 // bootstrapped again.
 func (c *Cluster) Formed() bool { return c.Latch != nil && c.Latch.Formed }
+
+// NeverLaunched reports whether no member of its cluster can have run.
+func (l *Latch) NeverLaunched() bool { return !l.Formed && len(l.Launched) == 0 }

@@ -1,19 +1,10 @@
 package state
 
-import (
-	"slices"
-	"strings"
-)
+import "slices"
 
 // A cluster changes from plain text to TLS in two rounds. First every member gets certificates, with which it serves
 // clients and can dial https peers. Then each member's peer URL is changed to https. No phase is stored: the Pods and
 // etcd's member list show how far each member is.
-
-// PlainURL reports whether the URL uses http.
-func PlainURL(url string) bool { return strings.HasPrefix(url, "http://") }
-
-// SecureURL reports whether the URL uses https. An unknown URL is neither plain nor secure.
-func SecureURL(url string) bool { return strings.HasPrefix(url, "https://") }
 
 // HasCertificates reports whether the Pod's etcd serves clients over TLS, and can dial peers that use it.
 func (p Pod) HasCertificates() bool { return p.Trust != "" }

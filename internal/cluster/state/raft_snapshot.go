@@ -97,7 +97,9 @@ func (c *Cluster) MinSnapshotCount() int64 {
 // MaxSnapshotCount is the highest snapshot-count with which a member may start; 0 if any will do. etcd 3.5 has no
 // downgrade that forces a snapshot, but can safely get a lower count before its upgrade.
 func (c *Cluster) MaxSnapshotCount() int64 {
-	upgraded := func(m Member) bool { return m.Volume != nil && !Older(m.Volume.Version, Minor(c.Version())) }
+	upgraded := func(m Member) bool {
+		return m.Volume != nil && !releases.Older(m.Volume.Version, releases.Minor(c.Version()))
+	}
 	if !c.Formed() || c.Latch.RaftSnapshot.FirstSaved || c.Ephemeral() || !releases.StaleVoters.Affects(c.Version()) ||
 		slices.ContainsFunc(c.Members, upgraded) {
 		return 0
@@ -118,7 +120,8 @@ func (c *Cluster) mayForgetVoters() bool {
 		if m.Pod == nil {
 			return m.Volume != nil && affected(m.Volume.Version)
 		}
-		return affected(m.Pod.Version) || (affected(c.Version()) && Older(m.Pod.Version, c.Version()) && !c.Ephemeral())
+		return affected(m.Pod.Version) ||
+			(affected(c.Version()) && releases.Older(m.Pod.Version, c.Version()) && !c.Ephemeral())
 	})
 }
 
@@ -174,7 +177,7 @@ func (r RaftSnapshot) savedAt() uint64 {
 }
 
 func (r RaftSnapshot) savedBy(m Member) bool {
-	return m.Probe.Applied >= r.savedAt() || (r.Downgraded && Minor(m.Probe.StorageVersion) == SnapshotDowngrade)
+	return m.Probe.Applied >= r.savedAt() || (r.Downgraded && releases.Minor(m.Probe.StorageVersion) == SnapshotDowngrade)
 }
 
 // padLog asks for the entries that clients have not written meanwhile.
@@ -189,8 +192,8 @@ func (c *Cluster) forceLargeSnapshot(t *SnapshotTask) {
 	r, enabled := &t.Record, c.DowngradeTarget() != ""
 	otherMinor := func(m Member) bool { return !releases.StaleVoters.Affects(m.Pod.Version) }
 	// A downgrade from a later minor version has saved a snapshot, and an upgrade to one needs none.
-	later := func(m Member) bool { return otherMinor(m) && Minor(m.Pod.Version) != SnapshotDowngrade }
-	unconverted := func(m Member) bool { return Minor(m.Probe.StorageVersion) != Minor(m.Pod.Version) }
+	later := func(m Member) bool { return otherMinor(m) && releases.Minor(m.Pod.Version) != SnapshotDowngrade }
+	unconverted := func(m Member) bool { return releases.Minor(m.Probe.StorageVersion) != releases.Minor(m.Pod.Version) }
 	switch {
 	case !r.FirstSaved && !c.AllVotersHealthy() && c.VoterCount() > c.Replicas(): // a scale-down does not wait for all
 		c.padLog(t)

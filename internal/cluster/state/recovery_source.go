@@ -7,6 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // EmptySource is the name of the choice to start without data.
@@ -22,7 +24,7 @@ type DataSource struct {
 	State v1alpha1.SourceState `json:"state"`
 	// Reason says why it cannot be used, or what else the user should know.
 	Reason string `json:"reason,omitempty"`
-	// Checked is what the witnesses say; see DataCheck.
+	// Checked is what the witnesses say; see podresult.DataCheck.
 	Checked string `json:"checked,omitempty"`
 	// ClusterID is the cluster whose history it holds, or 0 if that is not known. Revisions compare only within one.
 	ClusterID uint64 `json:"clusterID,omitempty"`
@@ -75,7 +77,7 @@ func (l QuorumLoss) ChosenSource() *DataSource {
 		}
 	}
 	if s := l.ChosenSurvivor(); s != nil { // an earlier release recorded no sources
-		return &DataSource{Name: s.Name, ClusterID: l.ClusterID, Checked: DataCheck{}.String(), Volume: s}
+		return &DataSource{Name: s.Name, ClusterID: l.ClusterID, Checked: podresult.DataCheck{}.String(), Volume: s}
 	}
 	return nil
 }
@@ -144,7 +146,7 @@ func (c *Cluster) VolumeByUID(uid types.UID) *Volume {
 // SalvageVersion is the release that reads a volume: the desired one, unless the volume records another minor version.
 // That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
 func (c *Cluster) SalvageVersion(v *Volume) string {
-	if v != nil && v.Version != "" && Minor(v.Version) != Minor(c.Version()) {
+	if v != nil && v.Version != "" && releases.Minor(v.Version) != releases.Minor(c.Version()) {
 		return v.Version
 	}
 	return c.Version()

@@ -26,9 +26,7 @@ type Restore struct {
 }
 
 // NeverLaunched reports whether no member of the latch's cluster can have run.
-func (c *Cluster) NeverLaunched() bool {
-	return c.Latch != nil && !c.Latch.Formed && len(c.Latch.Launched) == 0
-}
+func (c *Cluster) NeverLaunched() bool { return c.Latch != nil && c.Latch.NeverLaunched() }
 
 // IsNew reports whether the cluster has never run, and is not the empty cluster that a recovery was approved to start.
 func (c *Cluster) IsNew() bool {

@@ -7,24 +7,20 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // ReclaimPolicy is the policy that the spec asks for, or its default.
-func (c *Cluster) ReclaimPolicy() v1alpha1.ReclaimPolicy {
-	s := c.Object.Spec.Storage
-	if s.Ephemeral != nil {
-		return v1alpha1.ReclaimDelete
-	}
-	return ptr.Deref(s.ReclaimPolicy, v1alpha1.ReclaimRetain)
-}
+func (c *Cluster) ReclaimPolicy() v1alpha1.ReclaimPolicy { return metadata.ReclaimPolicy(c.Object) }
 
 // Ephemeral reports whether the members keep their data in their Pods.
 func (c *Cluster) Ephemeral() bool { return c.Object.Spec.Storage.Ephemeral != nil }
 
 // Replicas is the number of voters that the spec asks for.
-func (c *Cluster) Replicas() int {
-	return int(ptr.Deref(c.Object.Spec.Replicas, 3))
-}
+func (c *Cluster) Replicas() int { return ReplicasOf(c.Object) }
+
+// ReplicasOf is the same for code that has no observation.
+func ReplicasOf(c *v1alpha1.EtcdCluster) int { return int(ptr.Deref(c.Spec.Replicas, 3)) }
 
 // MinReady is how long the other voters must have been ready before a rollout stops one.
 func (c *Cluster) MinReady() time.Duration {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 // DefaultMaxPause is the default of spec.adopt.maxPause. It is below the 120 s after which the liveness probe of
@@ -28,7 +29,7 @@ type Takeover struct {
 	// FencedAt is when the pause began.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
 	// Copy is the copy that was taken behind the fence.
-	Copy *SourceReport `json:"copy,omitempty"`
+	Copy *podresult.SourceReport `json:"copy,omitempty"`
 	// LaterWrites reports whether the source was seen with writes after the switch, before the first member started.
 	LaterWrites bool `json:"laterWrites,omitempty"`
 	// Canceled says why the takeover was canceled, and Lifted whether the fence has been lifted since.
@@ -55,7 +56,7 @@ type SourceReturn struct {
 
 // Trial is the result of a trial copy.
 type Trial struct {
-	SourceReport
+	podresult.SourceReport
 	Keys int       `json:"keys"`
 	At   time.Time `json:"at"`
 }
@@ -131,7 +132,7 @@ func (r *Reseed) SourceMembers() []string {
 	if trial := r.Trial(); report == nil && trial != nil {
 		report = &trial.SourceReport
 	}
-	return report.listURLs()
+	return report.MemberURLs()
 }
 
 // SourceURLs returns the URLs at which a Pod in the cluster's namespace has reached the source. They include the
@@ -147,22 +148,9 @@ func (r *Reseed) SourceURLs() []string {
 			urls = append(urls, url)
 		}
 	}
-	for _, url := range append(trial.listURLs(), r.SourceMembers()...) {
+	for _, url := range append(trial.MemberURLs(), r.SourceMembers()...) {
 		if !slices.Contains(urls, url) {
 			urls = append(urls, url)
-		}
-	}
-	return urls
-}
-
-func (s *SourceReport) listURLs() []string {
-	if s == nil {
-		return nil
-	}
-	var urls []string
-	for _, m := range s.Members {
-		if m.URL != "" {
-			urls = append(urls, m.URL)
 		}
 	}
 	return urls

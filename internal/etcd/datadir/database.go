@@ -12,7 +12,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // Buckets and keys of the database (etcd server/storage/schema), and the sizes of its index, and of its revision keys:
@@ -57,7 +57,7 @@ func readDatabase(path string) (databaseContent, error) {
 			return damaged("%v", err)
 		}
 		content.applied, content.term = readNumber(tx, consistentIndexKey), readNumber(tx, termKey)
-		content.minor = state.Minor(string(get(tx, ClusterBucket, []byte(ClusterVersionKey))))
+		content.minor = releases.Minor(string(get(tx, ClusterBucket, []byte(ClusterVersionKey))))
 		return eachIn(tx, membersBucket, func(_, record []byte) error {
 			var m member
 			if err := json.Unmarshal(record, &m); err != nil {

@@ -12,14 +12,14 @@ import (
 	bolt "go.etcd.io/bbolt"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 // Sum is a checksum over the live keys of a database: the last record of each key, from newest to oldest. It detects
 // corruption. One half is the checksum with which etcd members compare their data. CPUs compute both halves as fast as
 // they read.
 type Sum struct {
-	digest     state.DataDigest
+	digest     podresult.DataDigest
 	one, other hash.Hash
 }
 
@@ -41,21 +41,21 @@ func (s *Sum) Add(revision, record []byte) {
 }
 
 // Digest returns the result.
-func (s *Sum) Digest() state.DataDigest {
+func (s *Sum) Digest() podresult.DataDigest {
 	d := s.digest
 	d.Hash = hex.EncodeToString(s.other.Sum(s.one.Sum(nil)))
 	return d
 }
 
 // Digest summarizes the keys of a database at its newest revision.
-func Digest(path string) (state.DataDigest, error) {
+func Digest(path string) (podresult.DataDigest, error) {
 	sum := NewSum()
 	err := readLive(path, func(revision, record []byte) error {
 		sum.Add(revision, record)
 		return nil
 	})
 	if err != nil {
-		return state.DataDigest{}, err
+		return podresult.DataDigest{}, err
 	}
 	return sum.Digest(), nil
 }

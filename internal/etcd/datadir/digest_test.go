@@ -10,7 +10,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -23,7 +23,7 @@ func at(revision uint64, deleted bool) string {
 	return string(b)
 }
 
-func digest(t *testing.T, records map[string]*mvccpb.KeyValue) state.DataDigest {
+func digest(t *testing.T, records map[string]*mvccpb.KeyValue) podresult.DataDigest {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "db")
 	db, err := bolt.Open(path, 0o600, nil)

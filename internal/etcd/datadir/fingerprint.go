@@ -7,7 +7,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 const (
@@ -21,7 +21,7 @@ const (
 // Fingerprinter computes a fingerprint from the records of a history, from the newest to the oldest. The hash at a
 // revision is the sum of the hashes of the records that were current then, so one pass yields all of them.
 type Fingerprinter struct {
-	result    state.Fingerprint
+	result    podresult.Fingerprint
 	revisions []int64
 	// changes are the differences between the hash at each revision and at the one before.
 	changes []uint32
@@ -34,7 +34,7 @@ type Fingerprinter struct {
 func NewFingerprinter(dir string, oldest, newest int64, at []int64) *Fingerprinter {
 	revisions := hashedRevisions(max(1, oldest), newest, at)
 	return &Fingerprinter{
-		result: state.Fingerprint{Revision: newest}, revisions: revisions, changes: make([]uint32, len(revisions)+1),
+		result: podresult.Fingerprint{Revision: newest}, revisions: revisions, changes: make([]uint32, len(revisions)+1),
 		next: NewKeyTable(dir), table: crc32.MakeTable(crc32.Castagnoli),
 	}
 }
@@ -80,7 +80,7 @@ func (f *Fingerprinter) Add(revision, record []byte) {
 }
 
 // Result returns the fingerprint.
-func (f *Fingerprinter) Result() state.Fingerprint {
+func (f *Fingerprinter) Result() podresult.Fingerprint {
 	f.result.Hashes = map[int64]uint32{}
 	sum := uint32(0)
 	for i, revision := range f.revisions {
@@ -94,7 +94,7 @@ func (f *Fingerprinter) Result() state.Fingerprint {
 func (f *Fingerprinter) Close() { f.next.Close() }
 
 // Fingerprint returns the fingerprint of a database.
-func Fingerprint(path string, at ...int64) (result state.Fingerprint, err error) {
+func Fingerprint(path string, at ...int64) (result podresult.Fingerprint, err error) {
 	err = ViewAll(path, func(tx *bolt.Tx) error {
 		r, err := ReadRevisions(tx)
 		if err != nil {

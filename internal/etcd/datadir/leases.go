@@ -10,12 +10,12 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 // RevokeLeases deletes all leases of a database, and their keys in one more revision, as etcd would.
 // Invariant: no other key changes. The digest of the rest comes from the pass that checks the digest of the whole.
-func RevokeLeases(path string, whole state.DataDigest) (rest state.DataDigest, err error) {
+func RevokeLeases(path string, whole podresult.DataDigest) (rest podresult.DataDigest, err error) {
 	all, kept := NewSum(), NewSum()
 	var leased [][]byte
 	err = readLive(path, func(revision, record []byte) error {

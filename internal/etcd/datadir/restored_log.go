@@ -15,7 +15,7 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 // restoredLog is the log that etcdutl writes, which ends with a snapshot.
@@ -52,21 +52,21 @@ func openRestoredLog(dir string, open opener) (*restoredLog, error) {
 func (l *restoredLog) close() { _ = l.wal.Close() } // what matters was synced before
 
 // ReadIdentity returns the IDs and the voters of a restored data directory on which no etcd has run.
-func ReadIdentity(dir string) (state.DataReport, error) {
+func ReadIdentity(dir string) (podresult.DataReport, error) {
 	l, err := openRestoredLog(dir, wal.OpenForRead)
 	if err != nil {
-		return state.DataReport{}, err
+		return podresult.DataReport{}, err
 	}
 	defer l.close()
 	var of etcdserverpb.Metadata
 	if err := proto.Unmarshal(l.metadata, &of); err != nil {
-		return state.DataReport{}, fmt.Errorf("read the metadata of the write-ahead log: %w", err)
+		return podresult.DataReport{}, fmt.Errorf("read the metadata of the write-ahead log: %w", err)
 	}
 	applied, err := AppliedIndex(Database(dir))
 	if err == nil && applied > l.snapshot.GetIndex() {
 		err = errNotRestored
 	}
-	return state.DataReport{
+	return podresult.DataReport{
 		ClusterID: of.GetClusterID(), MemberID: of.GetNodeID(), Voters: l.snapshot.GetConfState().GetVoters(),
 	}, err
 }

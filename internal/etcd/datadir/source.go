@@ -9,7 +9,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 // Source is a member's data directory: a copy of its database, and the part of its log that continues the database.
@@ -22,7 +22,7 @@ type Source struct {
 	TailOnly bool
 
 	// Report describes the log and the members, as far as Open got. It has no fingerprint.
-	Report state.DataReport
+	Report podresult.DataReport
 	// Revision is that of the database, without the pending requests.
 	Revision int64
 	// Uncommitted is how many of the pending requests the member did not know to be committed.
@@ -59,7 +59,7 @@ func (s *Source) Open() error {
 		return failed
 	}
 	if len(s.log.files) == 0 && s.Revision <= 1 && s.content.Authentication <= 1 {
-		s.Report = state.DataReport{Empty: true}
+		s.Report = podresult.DataReport{Empty: true}
 		return nil
 	}
 	return s.connect()

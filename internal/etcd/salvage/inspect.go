@@ -9,7 +9,8 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -19,23 +20,25 @@ const MaxReason = 500
 // Inspect tries a salvage of the job's source in its working directory, and reports what it yields. The keys are also
 // hashed at the revisions at. It returns an error only if it was interrupted.
 // Invariant: a failure that does not prove damage makes the source unknown, never empty or good.
-func Inspect(ctx context.Context, job Job, at ...int64) (state.DataReport, error) {
-	report, err := WithProgress(ctx, func(ctx context.Context) (state.DataReport, error) { return job.inspect(ctx, at) })
+func Inspect(ctx context.Context, job Job, at ...int64) (podresult.DataReport, error) {
+	report, err := WithProgress(ctx, func(ctx context.Context) (podresult.DataReport, error) {
+		return job.inspect(ctx, at)
+	})
 	switch {
 	case ctx.Err() != nil:
-		return state.DataReport{}, fmt.Errorf("inspect the data: %w", ctx.Err())
+		return podresult.DataReport{}, fmt.Errorf("inspect the data: %w", ctx.Err())
 	case errors.Is(err, datadir.ErrDamaged):
-		report.Problem = state.Truncate(err.Error(), MaxReason)
+		report.Problem = reasons.Shorten(err.Error(), MaxReason)
 	case err != nil:
-		report.Unknown = state.Truncate(err.Error(), MaxReason)
+		report.Unknown = reasons.Shorten(err.Error(), MaxReason)
 	}
 	return report, nil
 }
 
-func (j Job) inspect(ctx context.Context, at []int64) (state.DataReport, error) {
+func (j Job) inspect(ctx context.Context, at []int64) (podresult.DataReport, error) {
 	dir, err := scratchDir(j.Work)
 	if err != nil {
-		return state.DataReport{}, fmt.Errorf("create a directory for the copy: %w", err)
+		return podresult.DataReport{}, fmt.Errorf("create a directory for the copy: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // it only takes room
 	source := &datadir.Source{Dir: j.Source, Copy: filepath.Join(dir, "db")}
@@ -56,7 +59,7 @@ func scratchDir(work string) (string, error) {
 }
 
 // examine checks the copy, and has etcd start on it and apply the rest of the log.
-func (j Job) examine(ctx context.Context, source *datadir.Source, at []int64) (state.DataReport, error) {
+func (j Job) examine(ctx context.Context, source *datadir.Source, at []int64) (podresult.DataReport, error) {
 	r := source.Report
 	confirmedAfter, err := source.Check()
 	if err != nil {
@@ -76,11 +79,11 @@ func (j Job) examine(ctx context.Context, source *datadir.Source, at []int64) (s
 }
 
 // Describe adds the size of a database to its report, and the origin if that is about the report's cluster.
-func Describe(database string, r *state.DataReport) error {
+func Describe(database string, r *podresult.DataReport) error {
 	return datadir.View(database, func(tx *bolt.Tx) error {
 		r.Size = tx.Size()
 		if o := ReadOrigin(tx); o.Replaces != 0 && o.Cluster == r.ClusterID {
-			r.Descent = state.Descent{Replaces: o.Replaces, At: o.At, Recovered: o.Recovered}
+			r.Descent = podresult.Descent{Replaces: o.Replaces, At: o.At, Recovered: o.Recovered}
 		}
 		return nil
 	})

@@ -8,14 +8,14 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // marker records that a job is complete, so that a restarted Pod reports the same result. Its JSON is a stored format.
 // A manual salvage has none: it does the work or fails.
 type marker struct {
-	state.SeedReport
+	podresult.SeedReport
 	// Input identifies what the job was asked to read. Earlier releases did not record it.
 	Input string `json:"input,omitempty"`
 }
@@ -30,7 +30,7 @@ func (j Job) input() string {
 
 // finished returns the report of an earlier attempt, if it had the same input and its output is still there.
 // Invariant: a marked target is never replaced, because a member may have run on it.
-func (j Job) finished() (report state.SeedReport, done bool, err error) {
+func (j Job) finished() (report podresult.SeedReport, done bool, err error) {
 	content, err := os.ReadFile(j.mark())
 	if j.byHand() || errors.Is(err, fs.ErrNotExist) {
 		return report, false, nil
@@ -55,7 +55,7 @@ func (j Job) finished() (report state.SeedReport, done bool, err error) {
 }
 
 // finish renames the synced directory to the target, and writes the mark last.
-func (j Job) finish(half string, report state.SeedReport) error {
+func (j Job) finish(half string, report podresult.SeedReport) error {
 	if err := os.Rename(half, j.Target); err != nil {
 		return fmt.Errorf("move the data into place: %w", err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -72,7 +72,7 @@ func (j Job) recordOrigin(database string, o Origin) error {
 	if j.byHand() {
 		return nil
 	}
-	o.Cluster = state.BootstrapClusterID([]uint64{j.NewMemberID})
+	o.Cluster = etcdid.BootstrapClusterID([]uint64{j.NewMemberID})
 	if o.At.IsZero() {
 		o.At = time.Now().UTC()
 	}

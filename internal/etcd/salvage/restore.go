@@ -12,7 +12,8 @@ import (
 	bolt "go.etcd.io/bbolt"
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/localetcd"
 )
@@ -59,7 +60,7 @@ func (j Job) skipMinors(tx *bolt.Tx) error {
 		return nil
 	}
 	previous := fmt.Sprintf("%d.%d.0", release.Major(), release.Minor()-1)
-	if !state.Older(string(bucket.Get(key)), previous) {
+	if !releases.Older(string(bucket.Get(key)), previous) {
 		return nil
 	}
 	return bucket.Put(key, []byte(previous))
@@ -103,9 +104,9 @@ func (j Job) restoreFrame(ctx context.Context, frame string, data Data, to strin
 
 // checkResult checks that the restore changed no key, and gave the data its new identity. It says nothing about whether
 // the source was intact.
-func (j Job) checkResult(dir string, found state.DataDigest) error {
-	var restored state.DataDigest
-	var r state.DataReport
+func (j Job) checkResult(dir string, found podresult.DataDigest) error {
+	var restored podresult.DataDigest
+	var r podresult.DataReport
 	if err := together(
 		func() (err error) {
 			restored, err = datadir.Digest(datadir.Database(dir))

@@ -14,7 +14,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
@@ -61,7 +62,7 @@ func TestBlank_StartsEmptyJoinableCluster(t *testing.T) {
 			w.Kill("a")
 			job := w.job("a")
 			job.NewPeerURL = w.Member("new").PeerURL
-			job.NewMemberID = state.BootstrapMemberID(job.NewPeerURL, job.NewToken)
+			job.NewMemberID = etcdid.BootstrapMemberID(job.NewPeerURL, job.NewToken)
 			job.Fill = func(ctx context.Context, _ string) (salvage.Data, error) { return job.Blank(ctx) }
 			if report := w.salvage(job); !report.Empty {
 				t.Errorf("the report is %+v, want it to say that the database is new", report)
@@ -89,7 +90,7 @@ func TestSalvage_NeverDisablesAuthenticationByDefault(t *testing.T) {
 	job := w.job("a")
 	job.Authentication.Unset = true
 	_, err = salvage.Run(w.ctx(), job)
-	if err == nil || !strings.Contains(err.Error(), "spec.access.authentication") || salvage.Fail(err) != state.ExitRefused {
+	if err == nil || !strings.Contains(err.Error(), "spec.access.authentication") || salvage.Fail(err) != podresult.ExitRefused {
 		t.Fatalf("the error is %v, want a refusal that names the field", err)
 	}
 	job.Authentication.Unset = false // Disabled
@@ -154,7 +155,7 @@ func TestSalvage_DataTwoMinorsOlder(t *testing.T) {
 	old.Kill("a")
 	job := old.job("a")
 	job.Version, job.NewPeerURL = "3.7.5", w.Member("new").PeerURL
-	job.NewMemberID = state.BootstrapMemberID(job.NewPeerURL, job.NewToken)
+	job.NewMemberID = etcdid.BootstrapMemberID(job.NewPeerURL, job.NewToken)
 	old.salvage(job)
 	w.run("new", job.Target)
 	reaches(w, "new", "3.7")

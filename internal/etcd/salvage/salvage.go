@@ -11,7 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -60,25 +60,25 @@ type Data struct {
 	// Bump is RevisionBump, plus how far the highest known revision is ahead of the data. 0 keeps the revision.
 	Bump int64
 	// Digest summarizes the keys that the database must contain.
-	Digest state.DataDigest
+	Digest podresult.DataDigest
 	// Origin is what is known about the source. The job completes it, and records it in the database.
 	Origin Origin
 	// Empty reports whether the database is new, because there was nothing to restore.
 	Empty bool
 	// Source describes the running etcd that the database was copied from, if any. The job drops its fence. A copy
 	// without a fence is a trial: the job restores it and then deletes it.
-	Source *state.SourceReport
+	Source *podresult.SourceReport
 	// State describes the point in time that is restored from a backup.
 	State string
 
 	// inspected and check describe the member's directory that the data is from, if any.
-	inspected state.DataReport
-	check     state.DataCheck
+	inspected podresult.DataReport
+	check     podresult.DataCheck
 }
 
 // Run carries out the job and returns its report. It can be interrupted at any point: it starts over until it has
 // finished once, and then returns the same report.
-func Run(ctx context.Context, job Job) (state.SeedReport, error) {
+func Run(ctx context.Context, job Job) (podresult.SeedReport, error) {
 	switch {
 	case job.Fill != nil: // it may have to wait for its source
 		return job.run(ctx)
@@ -87,13 +87,13 @@ func Run(ctx context.Context, job Job) (state.SeedReport, error) {
 	}
 	attempts, err := beginAttempt(job.Work)
 	if err != nil {
-		return state.SeedReport{}, err
+		return podresult.SeedReport{}, err
 	}
 	report, err := WithProgress(ctx, job.run)
 	return report, attempts.end(err)
 }
 
-func (j Job) run(ctx context.Context) (state.SeedReport, error) {
+func (j Job) run(ctx context.Context) (podresult.SeedReport, error) {
 	report, done, err := j.finished()
 	if done || err != nil {
 		return report, err
@@ -116,15 +116,15 @@ func (j Job) run(ctx context.Context) (state.SeedReport, error) {
 }
 
 // build writes and syncs the new data directory.
-func (j Job) build(ctx context.Context, dir string) (state.SeedReport, error) {
+func (j Job) build(ctx context.Context, dir string) (podresult.SeedReport, error) {
 	data, err := j.prepare(ctx)
 	if err == nil {
 		err = j.restore(ctx, data, dir)
 	}
 	if err != nil {
-		return state.SeedReport{}, err
+		return podresult.SeedReport{}, err
 	}
-	report := state.SeedReport{
+	report := podresult.SeedReport{
 		QuorumLossID: j.QuorumLossID, Digest: data.Digest, State: data.State, Empty: data.Empty, Source: data.Source,
 		Incomplete: data.inspected.Incomplete,
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/test/scope"
 )
@@ -50,7 +50,7 @@ func TestManualSalvage_KeepsUncommittedEntries(t *testing.T) {
 			w.Kill("a")
 			job := w.manualJob(filepath.Join(w.Dir, "a"))
 			job.Witnesses = []string{filepath.Join(w.Dir, "b")}
-			if r := w.salvage(job); r.Checked != "verified against "+job.Witnesses[0]+" and "+state.OwnLog {
+			if r := w.salvage(job); r.Checked != "verified against "+job.Witnesses[0]+" and "+podresult.OwnLog {
 				t.Errorf("the data is %q, want both witnesses", r.Checked)
 			}
 			again := job

@@ -19,7 +19,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 	"github.com/quorate/quorate/test/verdict"
@@ -59,7 +59,7 @@ type history struct {
 	*randomClient
 	moments []moment
 	// other is the report of an intact volume that is somewhat behind the last moments.
-	other state.DataReport
+	other podresult.DataReport
 }
 
 // recordHistory takes images of a member while a client writes. The bits of the seed select compactions, authentication,
@@ -140,12 +140,12 @@ func (h history) interrupt(member string) moment {
 }
 
 // check is what a source's own log and the other sources say about it.
-func check(r state.DataReport, others ...state.DataReport) state.DataCheck {
-	reports := map[string]state.DataReport{"source": r}
+func check(r podresult.DataReport, others ...podresult.DataReport) podresult.DataCheck {
+	reports := map[string]podresult.DataReport{"source": r}
 	for i, other := range others {
 		reports[fmt.Sprint("other-", i)] = other
 	}
-	return state.CrossCheck(reports)["source"]
+	return podresult.CrossCheck(reports)["source"]
 }
 
 // try damages an image, inspects it, and salvages it if the inspection allows that.
@@ -177,7 +177,7 @@ func (h history) try(a accident, d damage) (result string) {
 	return h.judge(a.t, d, r, right)
 }
 
-func (h history) judge(t *testing.T, d damage, r state.DataReport, right bool) string {
+func (h history) judge(t *testing.T, d damage, r podresult.DataReport, right bool) string {
 	c := check(r, h.other)
 	opposed := len(c.ContradictedBy)+len(c.DisputedBy) > 0
 	switch {

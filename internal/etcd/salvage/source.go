@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -34,7 +34,7 @@ func (j Job) fillFromSource(ctx context.Context, near string) (data Data, err er
 }
 
 // checkConsent checks that the log is still the one that the user approved. A database alone has no IDs.
-func (j Job) checkConsent(r state.DataReport) error {
+func (j Job) checkConsent(r podresult.DataReport) error {
 	switch {
 	case r.Empty:
 		return fmt.Errorf("there is no etcd data in %s", j.Source)
@@ -75,7 +75,7 @@ func (j Job) takeInspected(ctx context.Context, source *datadir.Source) (Data, e
 
 // takeUninspected checks the source as an inspection does, and compares it with the witnesses.
 func (j Job) takeUninspected(ctx context.Context, source *datadir.Source) (data Data, err error) {
-	reports, revisions := map[string]state.DataReport{}, []int64{}
+	reports, revisions := map[string]podresult.DataReport{}, []int64{}
 	for _, dir := range j.Witnesses {
 		if reports[dir], err = j.inspectWitness(ctx, dir, source); err != nil {
 			return data, fmt.Errorf("the witness %s: %w", dir, err)
@@ -86,7 +86,7 @@ func (j Job) takeUninspected(ctx context.Context, source *datadir.Source) (data 
 		return data, err
 	}
 	reports[j.Source] = data.inspected
-	checks := state.CrossCheck(reports)
+	checks := podresult.CrossCheck(reports)
 	data.check = checks[j.Source]
 	if len(data.check.ContradictedBy)+len(data.check.DisputedBy) > 0 {
 		return data, Refuse(errors.New(data.check.String()))
@@ -101,7 +101,7 @@ func (j Job) takeUninspected(ctx context.Context, source *datadir.Source) (data 
 	return data, err
 }
 
-func (j Job) inspectWitness(ctx context.Context, dir string, source *datadir.Source) (state.DataReport, error) {
+func (j Job) inspectWitness(ctx context.Context, dir string, source *datadir.Source) (podresult.DataReport, error) {
 	j.Source = dir
 	r, err := j.inspect(ctx, []int64{source.Revision})
 	switch own := source.Report; {

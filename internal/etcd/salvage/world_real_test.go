@@ -12,7 +12,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/test/etcdtest"
@@ -141,7 +142,7 @@ func (w *world) writeWithoutQuorum(name, key string) bool {
 }
 
 // readLog is quick enough to run before a leader without a quorum steps down.
-func (w *world) readLog(name string) state.DataReport {
+func (w *world) readLog(name string) podresult.DataReport {
 	w.t.Helper()
 	s := datadir.Source{Dir: filepath.Join(w.Dir, name), Copy: filepath.Join(w.t.TempDir(), "db")}
 	defer s.Close()
@@ -158,14 +159,14 @@ func (w *world) manualJob(source string) salvage.Job {
 	}
 }
 
-func (w *world) inspect(dir string) state.DataReport {
+func (w *world) inspect(dir string) podresult.DataReport {
 	w.t.Helper()
 	r, err := salvage.Inspect(w.ctx(), w.manualJob(dir))
 	w.must(err)
 	return r
 }
 
-func (w *world) inspectRunning(name string) state.DataReport {
+func (w *world) inspectRunning(name string) podresult.DataReport {
 	w.t.Helper()
 	r := w.inspect(filepath.Join(w.Dir, name))
 	if !r.IsUsable() || r.Incomplete != "" {
@@ -187,12 +188,12 @@ func (w *world) job(name string) salvage.Job {
 		QuorumLossID: "0123456789abcdef", Source: filepath.Join(w.Dir, name), Work: w.t.TempDir(),
 		Target: filepath.Join(w.t.TempDir(), "data"), ClusterID: r.ClusterID, MemberID: r.MemberID,
 		LastTerm: r.LastTerm, LastIndex: r.LastIndex, Expect: r.Content(), NewName: "new", NewPeerURL: url, NewToken: token,
-		NewMemberID: state.BootstrapMemberID(url, token), FirstPort: etcdtest.Ports(w.t, 3),
+		NewMemberID: etcdid.BootstrapMemberID(url, token), FirstPort: etcdtest.Ports(w.t, 3),
 		Etcd: filepath.Join(w.Programs, "etcd"), Etcdutl: filepath.Join(w.Programs, "etcdutl"),
 	}
 }
 
-func (w *world) salvage(job salvage.Job) state.SeedReport {
+func (w *world) salvage(job salvage.Job) podresult.SeedReport {
 	w.t.Helper()
 	report, err := salvage.Run(w.ctx(), job)
 	w.must(err)

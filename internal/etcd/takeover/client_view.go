@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/source"
 )
 
@@ -18,7 +18,7 @@ const maxReport = 3500
 
 // describeForClients adds what the operator compares with the new cluster before the fence.
 func describeForClients(
-	ctx context.Context, r *state.SourceReport, conn *source.Conn, c Copy, answer source.Answer,
+	ctx context.Context, r *podresult.SourceReport, conn *source.Conn, c Copy, answer source.Answer,
 ) {
 	r.LargestValue = c.LargestValue
 	r.Quota, _ = conn.Quota(ctx) // a proxy may hide the metrics; the status then says that the quota is unknown
@@ -44,7 +44,7 @@ func appendNew(list []string, s string) []string {
 }
 
 // abridge shortens the longer of the two lists until the report fits.
-func abridge(r *state.SourceReport) {
+func abridge(r *podresult.SourceReport) {
 	for len(r.Hosts)+len(r.Advertised) > 0 {
 		if encoded, err := json.Marshal(r); err != nil || len(encoded) <= maxReport {
 			return

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/internal/etcd/source"
@@ -49,14 +50,14 @@ func (s *script) Copy(context.Context) (Copy, error) {
 }
 
 func consented() (Copier, *script) {
-	return Copier{Consent: 7, Fence: state.FenceID(1), Tried: true, Version: "3.6.17"},
+	return Copier{Consent: 7, Fence: etcdid.FenceID(1), Tried: true, Version: "3.6.17"},
 		&script{now: source.Answer{ClusterID: 7, Version: "3.5.9", Revision: 10, AuthRevision: 2}}
 }
 
 func TestTakeover_CopiesAgainUntilComplete(t *testing.T) {
 	t.Parallel()
 	const once, twice = "ask fence copy ask", "ask fence copy ask fence copy ask"
-	ours := []etcd.Alarm{source.Fence(state.FenceID(1))}
+	ours := []etcd.Alarm{source.Fence(etcdid.FenceID(1))}
 	for name, tt := range map[string]struct {
 		after map[string]func(*script)
 		want  string
@@ -107,7 +108,7 @@ func TestTakeover_RefusesBeforeFencing(t *testing.T) {
 	for want, change := range map[string]func(*Copier, *script){
 		"its ID is 8, not 7":      func(_ *Copier, s *script) { s.now.ClusterID = 8 },
 		"upgrade it to 3.4":       func(_ *Copier, s *script) { s.now.Version = "3.3.27" },
-		"of another takeover":     func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{source.Fence(state.FenceID(2))} },
+		"of another takeover":     func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{source.Fence(etcdid.FenceID(2))} },
 		"its data may be damaged": func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{{Type: etcd.AlarmCorrupt}} },
 		"spec.access.authentication": func(m *Copier, s *script) {
 			m.AuthenticationUnset, s.file = true, Copy{Authentication: true, Managed: true}
@@ -124,10 +125,10 @@ func TestTakeover_RefusesBeforeFencing(t *testing.T) {
 }
 
 func TestAbridge_ReportFitsTerminationMessage(t *testing.T) {
-	r := &state.SourceReport{}
+	r := &podresult.SourceReport{}
 	r.Hosts, r.Advertised = slices.Repeat([]string{strings.Repeat("h", 80)}, 100), []string{"http://old:2379"}
 	abridge(r)
-	encoded, err := json.Marshal(state.SeedReport{QuorumLossID: "41bfdbf7dc941c69", Source: r})
+	encoded, err := json.Marshal(podresult.SeedReport{QuorumLossID: "41bfdbf7dc941c69", Source: r})
 	if err != nil || len(encoded) > 4096 || len(r.Hosts)+r.Omitted != 100 || len(r.Advertised) != 1 {
 		t.Errorf("%d bytes, %d hosts and %d omitted (%v)", len(encoded), len(r.Hosts), r.Omitted, err)
 	}

@@ -16,7 +16,8 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd/source"
 )
 
@@ -32,7 +33,7 @@ func eachMinor(t *testing.T, test func(t *testing.T, minor string)) {
 // etcd did not design its alarm for this, so every minor version must prove it.
 func TestFence_BlocksWritesUntilLifted(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
-		s, ctx, fence := newSource(t, minor, 1, nil), patiently(t), state.FenceID(1)
+		s, ctx, fence := newSource(t, minor, 1, nil), patiently(t), etcdid.FenceID(1)
 		lease, err := s.root.Grant(ctx, 5)
 		must(t, err)
 		holding, release := context.WithCancel(ctx)
@@ -73,7 +74,7 @@ func TestFence_BlocksWritesUntilLifted(t *testing.T) {
 		if err := sources.Lift(ctx, s.access, s.id+1, fence); !errors.Is(err, source.ErrOtherCluster) {
 			t.Errorf("lifting the fence of another cluster gives %v", err)
 		}
-		must(t, sources.Lift(ctx, s.access, s.id, state.FenceID(2)))
+		must(t, sources.Lift(ctx, s.access, s.id, etcdid.FenceID(2)))
 		fenced("after another fence was lifted")
 		must(t, sources.Lift(ctx, s.access, s.id, fence))
 		s.put("other", "value")
@@ -91,12 +92,12 @@ func TestFence_FullDatabaseAllowsDeletesBefore36(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
 		s, ctx := newSource(t, minor, 1, nil, "--quota-backend-bytes=1000000"), patiently(t)
 		s.put("key", "value")
-		s.fence(state.FenceID(1))
+		s.fence(etcdid.FenceID(1))
 		if _, err := s.root.Put(ctx, "large", strings.Repeat("x", 1_000_000)); !errors.Is(err, rpctypes.ErrNoSpace) {
 			t.Fatalf("a put above the quota gives %v", err)
 		}
 		_, err := s.root.Delete(ctx, "key")
-		if alarms := s.ask().Alarms; (err == nil) != state.Older(minor, "3.6") || len(alarms) != 2 {
+		if alarms := s.ask().Alarms; (err == nil) != releases.Older(minor, "3.6") || len(alarms) != 2 {
 			t.Errorf("a deletion gives %v with the alarms %v", err, alarms)
 		}
 	})

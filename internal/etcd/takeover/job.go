@@ -11,7 +11,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
@@ -29,8 +30,8 @@ type Job struct {
 }
 
 // Run copies the source, and restores it as the given job describes. A trial leaves nothing behind.
-func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SeedReport, error) {
-	j.Copier.Fence, j.Copier.AuthenticationUnset = state.FenceID(restore.NewMemberID), restore.Authentication.Unset
+func (j Job) Run(ctx context.Context, restore salvage.Job) (podresult.SeedReport, error) {
+	j.Copier.Fence, j.Copier.AuthenticationUnset = etcdid.FenceID(restore.NewMemberID), restore.Authentication.Unset
 	from := &member{self: j.Self, tried: j.Copier.Tried}
 	restore.Fill = func(ctx context.Context, near string) (salvage.Data, error) {
 		from.path = filepath.Join(near, "new.db")
@@ -78,7 +79,7 @@ func (j Job) fill(ctx context.Context, from *member) (salvage.Data, error) {
 	}
 	data := salvage.Data{
 		Database: from.path, Origin: salvage.Origin{Replaces: answer.ClusterID},
-		Source: &state.SourceReport{
+		Source: &podresult.SourceReport{
 			ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
 			AuthRevision: c.AuthRevision, Authentication: c.Authentication, ShortestLease: c.ShortestLease,
 			Members: members, Took: time.Since(from.began), Fenced: j.Copier.Exact(c), FencedAt: from.fenced,
@@ -119,7 +120,7 @@ type member struct {
 
 // open connects to a member, at its own URL if possible: a fenced member drops out of its Service. It returns the
 // voters. A learner accepts no watches and renews no leases.
-func (m *member) open(ctx context.Context, a source.Access, id uint64) ([]state.SourceMember, error) {
+func (m *member) open(ctx context.Context, a source.Access, id uint64) ([]podresult.SourceMember, error) {
 	conn, answer, err := source.Open(ctx, a, id)
 	if err != nil {
 		return nil, fmt.Errorf("connect to the source: %w", err)
@@ -127,9 +128,9 @@ func (m *member) open(ctx context.Context, a source.Access, id uint64) ([]state.
 	m.conn = conn
 	answer.Members = slices.DeleteFunc(answer.Members, func(m etcd.Member) bool { return m.Learner })
 	a.URLs = source.OwnURLs(ctx, a, answer)
-	var members []state.SourceMember
+	var members []podresult.SourceMember
 	for i, voter := range answer.Members {
-		members = append(members, state.SourceMember{Name: voter.Name, URL: a.URLs[i]})
+		members = append(members, podresult.SourceMember{Name: voter.Name, URL: a.URLs[i]})
 	}
 	if !slices.Contains(a.URLs, conn.URL()) {
 		if own, _, err := source.Open(ctx, a, answer.ClusterID); err == nil {

@@ -17,8 +17,10 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
@@ -84,13 +86,13 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 			trial.Copier.Consent, trial.Copier.Tried = 0, false
 			report, err := trial.Run(patiently(t), restore)
 			must(t, err)
-			var members []state.SourceMember
+			var members []podresult.SourceMember
 			for i, m := range s.members {
-				members = append(members, state.SourceMember{Name: fmt.Sprintf("old-%d", i), URL: m.ClientURL})
+				members = append(members, podresult.SourceMember{Name: fmt.Sprintf("old-%d", i), URL: m.ClientURL})
 			}
 			r := report.Source
-			slices.SortFunc(r.Members, func(a, b state.SourceMember) int { return strings.Compare(a.Name, b.Name) })
-			if r.Fenced || r.ClusterID != s.id || state.Minor(r.Version) != tt.from || r.Size == 0 || r.Took == 0 ||
+			slices.SortFunc(r.Members, func(a, b podresult.SourceMember) int { return strings.Compare(a.Name, b.Name) })
+			if r.Fenced || r.ClusterID != s.id || releases.Minor(r.Version) != tt.from || r.Size == 0 || r.Took == 0 ||
 				!r.Authentication || r.ShortestLease != 600 || !slices.Equal(r.Members, members) {
 				t.Errorf("the trial reports %+v", r)
 			}
@@ -103,7 +105,7 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 			report, err = job.Run(patiently(t), restore)
 			must(t, err)
 			acknowledged := append([]int64{first}, <-written...)
-			if a, r := s.ask(), report.Source; !r.Fenced || !a.Fenced(state.FenceID(restore.NewMemberID)) ||
+			if a, r := s.ask(), report.Source; !r.Fenced || !a.Fenced(etcdid.FenceID(restore.NewMemberID)) ||
 				r.Revision != a.Revision || r.AuthRevision != a.AuthRevision {
 				t.Fatalf("the copy reports %+v, and the source %+v", r, a)
 			}

@@ -5,7 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/internal/etcd/source"
@@ -22,13 +23,13 @@ func refuse(format string, args ...any) error { return salvage.Refuse(fmt.Errorf
 
 // checkSource refuses a source for what its answer shows.
 func (m Copier) checkSource(a source.Answer) error {
-	switch minor := state.Minor(a.Version); {
+	switch minor := releases.Minor(a.Version); {
 	// Invariant: nothing is fenced unless the answering cluster has the ID of the consent.
 	case m.Consent != 0 && a.ClusterID != m.Consent:
 		return explain(fmt.Errorf("%w: its ID is %x, not %x", source.ErrOtherCluster, a.ClusterID, m.Consent))
-	case state.Older(minor, oldestSource):
+	case releases.Older(minor, oldestSource):
 		return refuse("the source runs etcd %s: upgrade it to %s or newer first", a.Version, oldestSource)
-	case state.Older(state.Minor(m.Version), minor):
+	case releases.Older(releases.Minor(m.Version), minor):
 		return refuse("the source runs etcd %s, which is newer than this cluster's %s: set spec.version to a release of %s",
 			a.Version, m.Version, minor)
 	}
@@ -58,7 +59,7 @@ func (m Copier) checkAlarms(alarms []etcd.Alarm) error {
 	for _, a := range alarms {
 		switch {
 		case a == source.Fence(m.Fence):
-		case state.IsFence(a.MemberID):
+		case etcdid.IsFence(a.MemberID):
 			return refuse("the source has the alarm %s of another takeover (ID %x), so another cluster may have replaced "+
 				"it, and its data may be outdated. Only if none has, run etcdctl alarm disarm at the source",
 				a.Type, a.MemberID)

@@ -14,8 +14,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
@@ -173,7 +173,7 @@ func (s *sourceCluster) jobs(minor string) (takeover.Job, salvage.Job) {
 	}
 	return job, salvage.Job{
 		QuorumLossID: "1a2b", Work: s.t.TempDir(), Target: filepath.Join(s.t.TempDir(), "data"), NewName: "new",
-		NewPeerURL: peer, NewToken: "new", NewMemberID: state.BootstrapMemberID(peer, "new"),
+		NewPeerURL: peer, NewToken: "new", NewMemberID: etcdid.BootstrapMemberID(peer, "new"),
 		Etcdutl: filepath.Join(etcdtest.Programs(s.t, minor), "etcdutl"),
 	}
 }

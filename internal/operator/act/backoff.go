@@ -7,14 +7,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // countAttempt adds an attempt to the backoff in an annotation.
 func countAttempt(obj metav1.Object, annotation string, now time.Time, target string) {
-	next := metadata.BackoffIn(obj.GetAnnotations(), annotation).Next(now, target)
-	obj.SetAnnotations(metadata.WithBackoff(obj.GetAnnotations(), annotation, next))
+	next := state.BackoffIn(obj.GetAnnotations(), annotation).Next(now, target)
+	obj.SetAnnotations(state.WithBackoff(obj.GetAnnotations(), annotation, next))
 }
 
 // recordRestart counts the deletion of a Pod that is about to be sent.

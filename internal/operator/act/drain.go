@@ -39,7 +39,7 @@ func (e *Executor) withdraw(ctx context.Context, c *state.Cluster, s steps.Withd
 
 func readmit(ctx context.Context, w *writer, _ *state.Cluster, s steps.Readmit) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-		v.Annotations = metadata.WithBackoff(v.Annotations, metadata.AnnotationDefragmentationRestart, s.Backoff)
+		v.Annotations = state.WithBackoff(v.Annotations, metadata.AnnotationDefragmentationRestart, s.Backoff)
 	})
 }
 

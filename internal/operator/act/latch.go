@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -44,12 +45,12 @@ func without(ids, others []uint64) []uint64 {
 
 func setVersion(l *state.Latch, version string) {
 	l.Version = version
-	logSince(l, state.Minor(version))
+	logSince(l, releases.Minor(version))
 }
 
 // logSince records that a member's log may come to hold entries of an earlier minor.
 func logSince(l *state.Latch, minor string) {
-	if state.Older(minor, l.LogSince) {
+	if releases.Older(minor, l.LogSince) {
 		l.LogSince, l.Snapshots = minor, nil
 	}
 }

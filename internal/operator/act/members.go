@@ -186,7 +186,7 @@ func usable(ctx context.Context, w *writer, l steps.Launch) error {
 	if v.UID != l.VolumeUID || v.Retired || v.Terminating || v.Rebound() {
 		return fmt.Errorf("PVC %s: %w", l.Volume, errChanged)
 	}
-	if state.SecureURL(v.PeerURL) && state.PlainURL(l.Incarnation.PeerURL) {
+	if metadata.SecureURL(v.PeerURL) && metadata.PlainURL(l.Incarnation.PeerURL) {
 		return fmt.Errorf("the peer URL that PVC %s records: %w", l.Volume, errChanged)
 	}
 	if state.BaseToken(latch.Token) != state.BaseToken(v.Token) {

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -53,7 +54,7 @@ func (e *Executor) cancelDowngrade(ctx context.Context, c *state.Cluster, s step
 // the logs.
 func (e *Executor) enableDowngrade(ctx context.Context, c *state.Cluster, s steps.EnableDowngrade) error {
 	return e.membership(ctx, c, s, func(asked etcd.Client) error {
-		if state.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
+		if releases.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
 			err := changeLatch(ctx, e.writer(c), c, func(l *state.Latch) state.Latch {
 				logSince(l, s.Target)
 				l.Snapshots, l.Saving = nil, s.Save

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
@@ -129,12 +130,12 @@ func (w *lostWorld) kubelet(lossID string) {
 		var report any
 		switch p := &pods.Items[i]; p.Labels[metadata.ComponentLabel] {
 		case metadata.ComponentInspection:
-			report = state.DataReport{
+			report = podresult.DataReport{
 				ClusterID: w.latch.ClusterID, MemberID: w.latch.Launched[0], LastTerm: 3, LastIndex: 70,
-				Voters: w.latch.Launched, Fingerprint: state.Fingerprint{Revision: 60},
+				Voters: w.latch.Launched, Fingerprint: podresult.Fingerprint{Revision: 60},
 			}
 		case metadata.ComponentSalvage:
-			report = state.SeedReport{QuorumLossID: lossID, Digest: state.DataDigest{Keys: 9}}
+			report = podresult.SeedReport{QuorumLossID: lossID, Digest: podresult.DataDigest{Keys: 9}}
 		default:
 			continue
 		}

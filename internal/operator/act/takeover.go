@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -63,7 +64,7 @@ func (e *Executor) resumeSource(ctx context.Context, c *state.Cluster, _ steps.R
 
 // pauseStart is the earliest known time of the fence. The Pod's own time comes from its node's clock, so it only counts
 // if it is plausible.
-func pauseStart(c *state.Cluster, r *state.Reseed, copied state.SourceReport) time.Time {
+func pauseStart(c *state.Cluster, r *state.Reseed, copied podresult.SourceReport) time.Time {
 	start := r.Takeover.FencedAt
 	if start.IsZero() {
 		start = c.Now

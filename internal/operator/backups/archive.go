@@ -22,17 +22,9 @@ import (
 
 // Operator is what backup Pods take from the operator's own settings.
 type Operator struct {
-	// Image is the operator's image, and EtcdRepository the default repository of the etcd image.
-	Image, EtcdRepository string
+	state.PodSettings
 	// DefaultVersion is the etcd release of a new cluster without spec.version. If empty, it depends on the image.
 	DefaultVersion string
-	// PlatformIDs lets the platform assign the user IDs of Pods.
-	PlatformIDs bool
-}
-
-// ForPods returns the cluster as the builders of Pods take it.
-func (o Operator) ForPods(c *v1alpha1.EtcdCluster) *state.Cluster {
-	return &state.Cluster{Object: c, OperatorImage: o.Image, ImageRepository: o.EtcdRepository, PlatformIDs: o.PlatformIDs}
 }
 
 // Archive is the observation of an EtcdArchive.

@@ -125,7 +125,7 @@ func (b *Backup) Missing() (reason, message string) {
 	case a.Status.Lineage == nil: // if both began a lineage at once, the cluster would have two histories
 		ready := ptr.Deref(meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
 		return v1alpha1.ReasonNoArchive, fmt.Sprintf("the EtcdArchive %s has stored nothing yet: %s", a.Name, ready.Message)
-	case b.Operator.Image == "":
+	case b.Operator.OperatorImage == "":
 		return v1alpha1.ReasonNoArchive, "the operator does not know its own image: set its --image flag"
 	}
 	return "", ""

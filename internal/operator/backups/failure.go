@@ -10,9 +10,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // Failure is an error of the backup program.
@@ -37,7 +37,7 @@ func LastFailure(pod *corev1.Pod) *Failure {
 			(reasons.StoppedByReboot(end) && pod.Status.Phase != corev1.PodFailed) {
 			continue
 		}
-		message := state.ParseAgentFailure(end.Message).Message
+		message := podresult.ParseFailure(end.Message).Message
 		if pod.Status.Message != "" && pod.Spec.ActiveDeadlineSeconds == nil { // it explains an eviction
 			message = strings.TrimSpace(pod.Status.Message)
 		}

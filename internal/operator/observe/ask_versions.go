@@ -16,11 +16,11 @@ import (
 // minorsDiffer reports whether a member runs a minor version other than the desired one. An upgrade or downgrade is
 // then requested, in progress, or complete but not recorded yet.
 func (a *answers) minorsDiffer(c *state.Cluster) bool {
-	if c.Latch != nil && state.Minor(c.Latch.Version) != state.Minor(c.Version()) {
+	if c.Latch != nil && releases.Minor(c.Latch.Version) != releases.Minor(c.Version()) {
 		return true
 	}
 	for _, p := range a.probes {
-		if p.Answered && state.Minor(p.Version) != state.Minor(c.Version()) {
+		if p.Answered && releases.Minor(p.Version) != releases.Minor(c.Version()) {
 			return true
 		}
 	}

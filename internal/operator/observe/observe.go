@@ -46,16 +46,11 @@ type Observer struct {
 	QuotasForbidden bool
 	// Namespaces are those in which the operator has permissions; empty means all.
 	Namespaces []string
-	// ImageRepository is the default repository of the etcd image. Empty means the official one.
-	ImageRepository string
-	// OperatorImage is the image of this operator; empty when it is not known.
-	OperatorImage string
+	state.PodSettings
 	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
 	OperatorPullSecrets []string
 	// OperatorNamespace is the namespace of the operator's own Pod; empty when it is not known.
 	OperatorNamespace string
-	// PlatformIDs reports whether the platform chooses the user and groups of Pods.
-	PlatformIDs bool
 	// Credentials receive the operator's certificates for the etcd clients.
 	Credentials *etcd.Credentials
 	// Users reads the EtcdUsers that a client CA rotation must wait for. It is nil if that CRD is not installed.
@@ -80,10 +75,9 @@ func (o *Observer) Observe(
 	ctx context.Context, reader client.Reader, obj *v1alpha1.EtcdCluster,
 ) (*state.Cluster, error) {
 	c := &state.Cluster{
-		Now: o.Now(), Object: obj, OperatorImage: o.OperatorImage, DefaultPeerAddresses: o.DefaultPeerAddresses,
-		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository, OperatorPullSecrets: o.OperatorPullSecrets,
-		DefaultVersion:    cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
-		OperatorNamespace: o.OperatorNamespace,
+		Now: o.Now(), Object: obj, PodSettings: o.PodSettings, DefaultPeerAddresses: o.DefaultPeerAddresses,
+		OperatorPullSecrets: o.OperatorPullSecrets, OperatorNamespace: o.OperatorNamespace,
+		DefaultVersion: cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
 	}
 	c.ClockSkew = clock.Skew(c.Now, o.APITime)
 	objects, err := o.readKubernetes(ctx, reader, c)

@@ -34,7 +34,7 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 	var wg sync.WaitGroup
 	for i := range c.Members {
 		m := &c.Members[i]
-		if m.Pod == nil || !m.Pod.Running || m.Pod.IP == "" || state.PlainURL(m.Pod.PeerURL) {
+		if m.Pod == nil || !m.Pod.Running || m.Pod.IP == "" || metadata.PlainURL(m.Pod.PeerURL) {
 			continue
 		}
 		m.Certificates = last[m.Pod.UID]

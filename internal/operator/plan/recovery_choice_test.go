@@ -7,6 +7,8 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -17,8 +19,8 @@ import (
 // survivorRevision is where the volume of lostQuorum ends.
 const survivorRevision = 520
 
-func archivedAt(revision int64) state.DataReport {
-	return state.DataReport{Lineage: "one", Fingerprint: state.Fingerprint{Revision: revision, Keys: 10}}
+func archivedAt(revision int64) podresult.DataReport {
+	return podresult.DataReport{Lineage: "one", Fingerprint: podresult.Fingerprint{Revision: revision, Keys: 10}}
 }
 
 func hashed(hash uint32) func(*state.Inspection) {
@@ -31,7 +33,7 @@ func TestRecovery_Proposal(t *testing.T) {
 		return statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 120).Report(hashed(1)).Inspect(1, 4, 120).Report(hashed(2))
 	}
 	foreign := func(i *state.Inspection) { i.Report.ClusterID = 7 }
-	unreachable := state.DataReport{Unknown: "timeout"}
+	unreachable := podresult.DataReport{Unknown: "timeout"}
 	for name, test := range map[string]struct {
 		cluster         *statetest.Builder
 		source, checked string
@@ -50,7 +52,7 @@ func TestRecovery_Proposal(t *testing.T) {
 		}), "demo-0", "not checked"},
 		"no empty start beside an unreachable archive": {cluster: none().Archive("vault", unreachable)},
 		"nor after its EtcdArchive was deleted":        {cluster: none().With(func(c *state.Cluster) { c.Object.Status.Archive = new("vault") })},
-		"an empty start beside an empty archive":       {none().Archive("vault", state.DataReport{Empty: true}), state.EmptySource, ""},
+		"an empty start beside an empty archive":       {none().Archive("vault", podresult.DataReport{Empty: true}), state.EmptySource, ""},
 		"neither of two that disagree":                 {cluster: differing()},
 		"the one that the archive confirms": {
 			differing().Archive("vault", archivedAt(survivorRevision)).Report(hashed(2)), "demo-1", "verified against archive/vault",
@@ -75,8 +77,8 @@ func TestRecovery_Obstacle_ArchiveOfKnownSize(t *testing.T) {
 		size   int64
 		begins bool
 	}{
-		"it fits":               {state.Minor(statetest.Version), 1 << 20, true},
-		"it exceeds the quota":  {state.Minor(statetest.Version), 1 << 40, false},
+		"it fits":               {releases.Minor(statetest.Version), 1 << 20, true},
+		"it exceeds the quota":  {releases.Minor(statetest.Version), 1 << 40, false},
 		"it needs a newer etcd": {"3.9", 1 << 20, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -92,7 +94,7 @@ func TestRecovery_Obstacle_ArchiveOfKnownSize(t *testing.T) {
 }
 
 func TestRecovery_ConsentCoversWhatIsLost(t *testing.T) {
-	id := lossOf(t, lostQuorum().Archive("vault", state.DataReport{Unknown: "timeout"})).ID
+	id := lossOf(t, lostQuorum().Archive("vault", podresult.DataReport{Unknown: "timeout"})).ID
 	for revision, valid := range map[int64]bool{survivorRevision: true, survivorRevision + 1: false} {
 		d := plan.Next(lostQuorum().Archive("vault", archivedAt(revision)).Consent(id, "demo-1", "demo-2").Build())
 		if _, begins := d.Step.(steps.BeginRecovery); begins != valid {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -142,7 +143,7 @@ func TestRecovery_QuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 			}
 			loss := lossOf(t, test.cluster.With(func(c *state.Cluster) {
 				for i := range len(c.Inspections) - 1 {
-					c.Inspections[i].Report = &state.DataReport{Problem: "crc mismatch"}
+					c.Inspections[i].Report = &podresult.DataReport{Problem: "crc mismatch"}
 				}
 			}))
 			if loss.Chosen != test.cluster.ID(2) || len(loss.Missing) != test.missing || loss.Missing[0].NodeDown {

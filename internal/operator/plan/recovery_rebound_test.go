@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -73,7 +74,7 @@ func TestRecovery_Rebound_Consent(t *testing.T) {
 		t.Fatalf("the loss is %+v while the members serve and %+v after, want one ID and demo-1 chosen", serving, inspected)
 	}
 	again := func(m *state.Member) { m.Volume.UID = "restored-again" }
-	unreadable := func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }
+	unreadable := func(i *state.Inspection) { i.Report = &podresult.DataReport{Problem: "crc mismatch"} }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		step    steps.Step
@@ -85,7 +86,7 @@ func TestRecovery_Rebound_Consent(t *testing.T) {
 		"another ID stops no member":               {restoredWithPods().Consent("0123456789abcdef"), nil},
 		"nor does one for an earlier restore":      {restoredWithPods().Member(0, again).Consent(serving.ID), nil},
 		"a newer archive needs a new consent":      {restoredAndInspected().Archive("vault", archivedAt(9000)).Consent(serving.ID), nil},
-		"and so does one that cannot be read":      {restoredAndInspected().Archive("vault", state.DataReport{Unknown: "timeout"}).Consent(serving.ID), nil},
+		"and so does one that cannot be read":      {restoredAndInspected().Archive("vault", podresult.DataReport{Unknown: "timeout"}).Consent(serving.ID), nil},
 		"an older archive does not":                {restoredAndInspected().Archive("vault", archivedAt(2)).Consent(serving.ID), steps.BeginRecovery{}},
 		"an unreadable volume needs a new consent": {restoredAndInspected().Report(unreadable).Consent(serving.ID), nil},
 	} {

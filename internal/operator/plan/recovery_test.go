@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -143,7 +144,7 @@ func TestRecovery_QuorumLoss_InspectsVolumesFirst(t *testing.T) {
 			blocked: []string{"QuorumLost: demo-0-", "QuorumLost", "StartingMember: demo-0"},
 		},
 		"nothing is proposed if the only remaining data is unreadable": {
-			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report = &podresult.DataReport{Problem: "crc mismatch"} }),
 			blocked: []string{
 				"QuorumLost with action: demo-0 | crc mismatch", "QuorumLost",
 				"StartingMember: demo-0",
@@ -300,7 +301,7 @@ func TestRecovery_QuorumLoss_Evidence(t *testing.T) {
 		})
 	}
 	unreadable := statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 120).Inspect(1, 5, 90).
-		Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} })
+		Report(func(i *state.Inspection) { i.Report = &podresult.DataReport{Problem: "crc mismatch"} })
 	loss := lossOf(t, unreadable)
 	if loss.Chosen != unreadable.ID(0) || len(loss.Missing) != 4 || loss.Missing[0].NodeDown ||
 		loss.Missing[0].Why != "its data cannot be read: crc mismatch" {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -61,7 +62,7 @@ func TestReseed_ConfirmsNewestLog(t *testing.T) {
 			blocked: []string{"QuorumLost with action: demo-1 | 300 | 110"},
 		},
 		"a log that is no longer readable stops the recovery": {
-			cluster: confirmed(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
+			cluster: confirmed(func(i *state.Inspection) { i.Report = &podresult.DataReport{Problem: "crc mismatch"} }),
 			blocked: []string{"QuorumLost with action: demo-1"},
 		},
 		"unchanged logs let the salvage start": {

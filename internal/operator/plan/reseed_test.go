@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -24,12 +25,12 @@ func TestReseed_Steps(t *testing.T) {
 	volume := fenced().Seeded().Build().Reseeds[0].Volume.Name
 	pod := jobs.SeedPodName(statetest.Name, loss.ID)
 	spec := jobs.HelperSpec(jobs.SeedPod(begun().Build(), *begun().Build().Reseeds[0]))
-	salvage := func(report *state.SeedReport) func(*state.Reseed) {
+	salvage := func(report *podresult.SeedReport) func(*state.Reseed) {
 		return func(r *state.Reseed) {
 			r.Volume.Started, r.SeedPod = false, &state.SeedPod{HelperPod: state.HelperPod{Pod: pod, UID: "uid-salvage", Spec: spec, Waiting: "it pulls"}, Report: report}
 		}
 	}
-	done := &state.SeedReport{QuorumLossID: loss.ID, Digest: state.DataDigest{Keys: 5}}
+	done := &podresult.SeedReport{QuorumLossID: loss.ID, Digest: podresult.DataDigest{Keys: 5}}
 	inspection := jobs.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
 	scenarios{
 		"first the Pods of the lost cluster are deleted": {
@@ -63,7 +64,7 @@ func TestReseed_Steps(t *testing.T) {
 			blocked: []string{"Recovering"},
 		},
 		"a report for another loss is ignored": {
-			cluster: fenced().Seeded().Reseed(salvage(&state.SeedReport{QuorumLossID: "other"})),
+			cluster: fenced().Seeded().Reseed(salvage(&podresult.SeedReport{QuorumLossID: "other"})),
 			blocked: []string{"Recovering: demo-recovery-9b6bca8fbcbcd3b1-salvage | StorageClass"},
 		},
 		"the salvage is recorded, so that the member never starts empty": {

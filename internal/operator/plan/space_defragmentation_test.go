@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -120,7 +121,7 @@ func TestSpace_MaintenanceWindow_NeverOccurs(t *testing.T) {
 func TestSpace_Defragmentation_LeftoverFiles(t *testing.T) {
 	const container, mib = "container-of-demo-1", 1 << 20
 	three := func(release string, recorded state.Copies) *statetest.Builder {
-		return statetest.Formed(3).Volumes("8Gi").Database("1Gi", "400Mi", 1).ClusterVersion(state.Minor(release)).
+		return statetest.Formed(3).Volumes("8Gi").Database("1Gi", "400Mi", 1).ClusterVersion(releases.Minor(release)).
 			Spec(version(release)).RunVersion(release, 0, 1, 2).Member(1, func(m *state.Member) {
 			m.Pod.ContainerID, m.Volume.Copies = container, recorded
 		})

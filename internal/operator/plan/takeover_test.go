@@ -9,6 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -52,10 +54,10 @@ func takeoverRequest() *state.Restore {
 	return r
 }
 
-func sourceReport(fenced bool) *state.SourceReport {
-	return &state.SourceReport{
+func sourceReport(fenced bool) *podresult.SourceReport {
+	return &podresult.SourceReport{
 		ClusterID: 0xabc, Version: "3.5.9", Size: 100 << 20, Revision: 40, AuthRevision: 7, Took: 2 * time.Second,
-		Members: []state.SourceMember{{Name: "old-0", URL: oldMember}}, Fenced: fenced,
+		Members: []podresult.SourceMember{{Name: "old-0", URL: oldMember}}, Fenced: fenced,
 	}
 }
 
@@ -67,9 +69,9 @@ func (m takeoverCase) running() takeoverCase {
 	})
 }
 
-func (m takeoverCase) reports(source *state.SourceReport) takeoverCase {
+func (m takeoverCase) reports(source *podresult.SourceReport) takeoverCase {
 	return m.running().and(func(_ *state.Cluster, r *state.Reseed) {
-		r.SeedPod.Finished, r.SeedPod.Report = true, &state.SeedReport{QuorumLossID: r.ID(), Source: source}
+		r.SeedPod.Finished, r.SeedPod.Report = true, &podresult.SeedReport{QuorumLossID: r.ID(), Source: source}
 	})
 }
 
@@ -417,9 +419,9 @@ func TestTakeover_SourceKeepsItsFence(t *testing.T) {
 		t.Fatal("the alarm of a removed member is not disarmed, so this test proves nothing")
 	}
 	scenarios{
-		"although all members agree": {cluster: alarmed(state.FenceID(1)), blocked: []string{"Fenced with action"}},
+		"although all members agree": {cluster: alarmed(etcdid.FenceID(1)), blocked: []string{"Fenced with action"}},
 	}.run(t)
-	sleeps := alarmed(state.FenceID(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) })
+	sleeps := alarmed(etcdid.FenceID(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) })
 	if _, stops := plan.Next(sleeps.Build()).Step.(steps.DeletePod); !stops {
 		t.Error("a fenced cluster cannot be hibernated")
 	}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -16,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func (m takeoverCase) found(change func(*state.SourceReport)) takeoverCase {
+func (m takeoverCase) found(change func(*podresult.SourceReport)) takeoverCase {
 	return m.and(func(_ *state.Cluster, r *state.Reseed) { change(r.SeedPod.Report.Source) })
 }
 
@@ -55,7 +56,7 @@ func triedOverTLS(mode v1alpha1.TLSMode, before, after string) takeoverCase {
 func TestTakeover_TrialAgainstSpec(t *testing.T) {
 	ready := func() takeoverCase { return tried().consent(new("abc")) }
 	value := func(bytes int64) takeoverCase {
-		return ready().found(func(r *state.SourceReport) { r.LargestValue = bytes })
+		return ready().found(func(r *podresult.SourceReport) { r.LargestValue = bytes })
 	}
 	own := func(before, after string) takeoverCase { return triedOverTLS(v1alpha1.TLSSecrets, before, after) }
 	refused := func(m takeoverCase, data string) scenario {
@@ -79,14 +80,14 @@ func TestTakeover_TrialAgainstSpec(t *testing.T) {
 }
 
 func TestTakeover_TrialWarnings(t *testing.T) {
-	found := func(change func(*state.SourceReport)) takeoverCase { return tried().found(change) }
+	found := func(change func(*podresult.SourceReport)) takeoverCase { return tried().found(change) }
 	advertising := func(url string) takeoverCase {
-		return triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *state.SourceReport) {
+		return triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *podresult.SourceReport) {
 			r.Advertised, r.Quota = []string{"https://10.0.0.1:2379", url}, 1<<30
 		})
 	}
 	secured := func(version string) takeoverCase {
-		return found(func(r *state.SourceReport) { r.Authentication, r.Version = true, version })
+		return found(func(r *podresult.SourceReport) { r.Authentication, r.Version = true, version })
 	}
 	release := func(objects ...string) (all []state.ManagedObject) {
 		for _, object := range objects {
@@ -103,10 +104,10 @@ func TestTakeover_TrialWarnings(t *testing.T) {
 		"3.5.35 with authentication":    {secured("3.5.35"), "PermissionChecksOff", "3.5.36"},
 		"3.5.36 with authentication":    {takeoverCase: secured("3.5.36")},
 		"a lease outlasts the estimate, but not maxPause": {
-			found(func(r *state.SourceReport) { r.ShortestLease = 30 }), "ShortLease", "30s",
+			found(func(r *podresult.SourceReport) { r.ShortestLease = 30 }), "ShortLease", "30s",
 		},
-		"a lease outlasts maxPause": {takeoverCase: found(func(r *state.SourceReport) { r.ShortestLease = 91 })},
-		"the quota shrinks":         {found(func(r *state.SourceReport) { r.Quota = 8 << 30 }), "SmallerQuota", "8Gi"},
+		"a lease outlasts maxPause": {takeoverCase: found(func(r *podresult.SourceReport) { r.ShortestLease = 91 })},
+		"the quota shrinks":         {found(func(r *podresult.SourceReport) { r.Quota = 8 << 30 }), "SmallerQuota", "8Gi"},
 		"the quota is nearly used": {tried().spec(func(s *v1alpha1.EtcdClusterSpec) {
 			s.Etcd = &v1alpha1.EtcdOptions{QuotaBackendBytes: new(resource.MustParse("110Mi"))}
 		}), "SmallerQuota", "100Mi"},
@@ -116,7 +117,7 @@ func TestTakeover_TrialWarnings(t *testing.T) {
 			triedOverTLS(v1alpha1.TLSSecrets, "localhost 127.0.0.1 etcd.example.org", ""), "CertificateNames", "for etcd.example.org.",
 		},
 		"the CA is another": {
-			triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *state.SourceReport) { r.Issuers = []string{"other"} }),
+			triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *podresult.SourceReport) { r.Issuers = []string{"other"} }),
 			"OtherCA", "demo-client-tls",
 		},
 		"clients use http": {trying(statetest.Bootstrap(3).TLS()).reports(sourceReport(false)), "OtherScheme", "plainClients"},
@@ -136,7 +137,7 @@ func TestTakeover_TrialWarnings(t *testing.T) {
 		"the policies cannot be read": {
 			tried().source(func(s *state.TakeoverSource) { s.Policies.Unknown = "timeout" }), "NotCompared", "timeout",
 		},
-		"names were omitted": {found(func(r *state.SourceReport) { r.Omitted = 7 }), "NotCompared", "7"},
+		"names were omitted": {found(func(r *podresult.SourceReport) { r.Omitted = 7 }), "NotCompared", "7"},
 	} {
 		got := takeover.TrialWarnings(tt.Build(), tt.record().Trial())
 		if tt.reason == "" && len(got) > 0 || tt.reason != "" &&
@@ -156,7 +157,7 @@ func TestTakeover_TrialTriesTheSwitch(t *testing.T) {
 	}
 	ready := func(headless, unresolved bool) takeoverCase {
 		return aliased(trying(statetest.Bootstrap(3)), headless).consent(new("abc")).reports(sourceReport(false)).
-			found(func(r *state.SourceReport) { r.Unresolved = unresolved })
+			found(func(r *podresult.SourceReport) { r.Unresolved = unresolved })
 	}
 	r := ready(false, true).record()
 	scenarios{
@@ -179,7 +180,7 @@ func TestTakeover_OnlyReachedEndpointsAreDialed(t *testing.T) {
 	if urls := trying(statetest.Bootstrap(3)).record().SourceURLs(); len(urls) > 0 {
 		t.Errorf("before the trial: %q", urls)
 	}
-	r := tried().found(func(r *state.SourceReport) { r.Unreached = []int{0} }).record()
+	r := tried().found(func(r *podresult.SourceReport) { r.Unreached = []int{0} }).record()
 	if urls := r.SourceURLs(); len(urls) != 1 || urls[0] != oldMember {
 		t.Errorf("got %q, want only the member's URL", urls)
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -190,13 +191,13 @@ func TestUpgrade_RecordedWhenComplete(t *testing.T) {
 func TestUpgrade_RevertedTooFar(t *testing.T) {
 	tooOld := func(m *state.Member) {
 		m.Pod.LastExit.Message = `{"level":"panic","msg":"invalid downgrade; server version is lower than determined cluster ` +
-			`version","current-server-version":"` + state.Minor(m.Pod.Version) + `.0","determined-cluster-version":"3.7"}`
+			`version","current-server-version":"` + releases.Minor(m.Pod.Version) + `.0","determined-cluster-version":"3.7"}`
 	}
 	b := func() *statetest.Builder {
 		return statetest.Formed(1).Replicas(1).Crash(0).Unlisted().Spec(version("3.7.3")).Member(0, tooOld)
 	}
 	inPod := func(wanted, has string) *statetest.Builder {
-		return statetest.Ephemeral(3).RunVersion(wanted, 0, 1).RunVersion(has, 2).ClusterVersion(state.Minor(wanted)).
+		return statetest.Ephemeral(3).RunVersion(wanted, 0, 1).RunVersion(has, 2).ClusterVersion(releases.Minor(wanted)).
 			Spec(version(wanted)).Crash(2).Member(2, tooOld)
 	}
 	scenarios{

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -177,7 +178,7 @@ func knownVoters(c *state.Cluster) int {
 func version(c *state.Cluster) string {
 	lowest := ""
 	for _, m := range c.Members {
-		if m.Probe.Answered && (lowest == "" || state.Older(m.Probe.Version, lowest)) {
+		if m.Probe.Answered && (lowest == "" || releases.Older(m.Probe.Version, lowest)) {
 			lowest = m.Probe.Version
 		}
 	}

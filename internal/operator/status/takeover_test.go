@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
@@ -16,7 +17,7 @@ func TestStatus_StartAfterTakeover(t *testing.T) {
 	} {
 		c := statetest.Formed(1).NoPod(0).Unlisted().Restoring(&state.Restore{Adopt: &state.TakeoverOrigin{}}).Build()
 		r := c.Reseeds[0]
-		r.From, r.To, r.Takeover.Copy = "former-1", c.Latch.Token, &state.SourceReport{}
+		r.From, r.To, r.Takeover.Copy = "former-1", c.Latch.Token, &podresult.SourceReport{}
 		c.Latch.Since = c.Now.Add(-since)
 		if got := available(c); got.Reason != want {
 			t.Errorf("%s after the switch, Available is %s (%s), want %s", since, got.Reason, got.Message, want)

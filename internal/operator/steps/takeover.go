@@ -3,6 +3,7 @@ package steps
 import (
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -21,7 +22,7 @@ type (
 	// RecordFinalCopy records the copy that was taken behind the fence.
 	RecordFinalCopy struct {
 		Record string
-		Copy   state.SourceReport
+		Copy   podresult.SourceReport
 	}
 	// RecordLaterWrites records that the source has accepted writes since the switch; an ensure.
 	RecordLaterWrites struct{ Record string }

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -54,7 +55,7 @@ func inspectData(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	return salvage.WriteReport(report)
+	return podresult.Write(report)
 }
 
 // salvageData rebuilds a new cluster's data directory from a surviving member's.
@@ -71,7 +72,7 @@ func salvageData(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	return salvage.WriteReport(report)
+	return podresult.Write(report)
 }
 
 func salvageFlags(job *salvage.Job) *flag.FlagSet {

@@ -70,11 +70,11 @@ func relay(ctx context.Context, p *cli.Plugin, a *Connection, u *v1alpha1.EtcdUs
 		return fmt.Errorf("the status of EtcdUser %[1]s has no endpoints or image yet: see kubectl -n %[2]s describe "+
 			"etcduser %[1]s", u.Name, u.Namespace)
 	}
-	observed, err := helperpod.Settings(ctx, p, p.NewCluster(""), image)
+	cluster, operator, err := helperpod.Settings(ctx, p, p.NewCluster(""), image)
 	if err != nil {
 		return err
 	}
-	pod := jobs.UserRelay(observed, u, "quorate-relay-"+rand.String(5), image)
+	pod := jobs.UserRelay(cluster, operator, u, "quorate-relay-"+rand.String(5), image)
 	// An interrupt can arrive while the Pod is being created. Creation continues, so that the deletion finds the Pod.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), helperpod.CleanupTimeout)
 	defer cancel()

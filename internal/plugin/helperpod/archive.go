@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/view"
@@ -30,7 +31,7 @@ func LocationOf(a *v1alpha1.EtcdArchive, namespace string) v1alpha1.ArchiveLocat
 type RefusedError struct{ Text string }
 
 func (e *RefusedError) Error() string {
-	lines := strings.Split(strings.TrimPrefix(strings.TrimSpace(e.Text), "quorate-archive: "), "\n")
+	lines := strings.Split(strings.TrimPrefix(strings.TrimSpace(e.Text), podresult.LogPrefix), "\n")
 	for i, line := range lines {
 		lines[i] = view.Clean(line)
 	}

@@ -68,7 +68,7 @@ func TestChooseImage(t *testing.T) {
 		refusal                string
 	}{
 		"--image wins":                           {objects: team, given: "mine:1", want: "mine:1"},
-		"the archive's CronJob":                  {objects: append(team, jobs.ArchiveKeeper(observed, archive, nil)), want: observed.OperatorImage},
+		"the archive's CronJob":                  {objects: append(team, jobs.ArchiveKeeper(observed.Object, observed.PodSettings, archive, nil)), want: observed.OperatorImage},
 		"the default one, while down":            {objects: append(team, deployment(cli.OperatorNamespace, "real:1")), want: "real:1"},
 		"installed elsewhere":                    {objects: elsewhere, want: "real:1"},
 		"moved":                                  {objects: append(elsewhere, lease(cli.OperatorNamespace, year)), want: "real:1"},
@@ -123,7 +123,7 @@ func TestSettings_PrintsTheImageToStderr(t *testing.T) {
 	p, out := clitest.New(t, clitest.Demo(), "")
 	var stderr strings.Builder
 	p.Err = &stderr
-	if _, err := Settings(t.Context(), p, clitest.Demo(), "real:1\x1b"); err != nil {
+	if _, _, err := Settings(t.Context(), p, clitest.Demo(), "real:1\x1b"); err != nil {
 		t.Fatal(err)
 	}
 	if got := stderr.String(); out.Len() > 0 || !strings.Contains(got, " real:1 ") {

@@ -37,11 +37,13 @@ func AwaitStart(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
 const CleanupTimeout = 15 * time.Second
 
 // Settings returns what a temporary Pod is built from, and prints its image.
-func Settings(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, image string) (*state.Cluster, error) {
+func Settings(
+	ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, image string,
+) (*v1alpha1.EtcdCluster, state.PodSettings, error) {
 	fmt.Fprintf(p.Err, "Using the image %s for a temporary Pod.\n", view.Clean(image))
 	c = c.DeepCopy()
 	c.Namespace = p.Namespace
-	return &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: platformChoosesIDs(ctx, p)}, p.Pod.ApplyTo(c)
+	return c, state.PodSettings{OperatorImage: image, PlatformIDs: platformChoosesIDs(ctx, p)}, p.Pod.ApplyTo(c)
 }
 
 // Delete deletes a temporary Pod, even after an interrupt.

@@ -13,7 +13,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // Import is the EtcdCluster that takes over a source.
@@ -147,15 +146,15 @@ func (t *translation) version() error {
 		return nil
 	}
 	source := found[1]
-	release := releases.Of(state.Minor(source))
-	if state.Minor(source) == "3.4" {
+	release := releases.Of(releases.Minor(source))
+	if releases.Minor(source) == "3.4" {
 		release = releases.Etcd36
 	}
 	if release == "" {
 		return fmt.Errorf("the source runs etcd %s, but only 3.4 to %s can be taken over",
-			source, state.Minor(releases.Newest))
+			source, releases.Minor(releases.Newest))
 	}
-	if state.Older(release, source) {
+	if releases.Older(release, source) {
 		release = source
 	}
 	t.cluster.Spec.Version = &release

@@ -153,11 +153,11 @@ func (r *archiveReader) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	observed, err := helperpod.Settings(ctx, p, r.cluster, image)
+	cluster, operator, err := helperpod.Settings(ctx, p, r.cluster, image)
 	if err != nil {
 		return err
 	}
-	pod := jobs.ArchiveReader(observed, "quorate-archive-read-"+rand.String(5), at)
+	pod := jobs.ArchiveReader(cluster, operator, "quorate-archive-read-"+rand.String(5), at)
 	diagnosis.New(p.Source.Client).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	// An interrupt can arrive while the Pod is being created. Creation continues, so that the deletion finds the Pod.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), helperpod.CleanupTimeout)

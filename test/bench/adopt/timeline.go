@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
 )
@@ -56,7 +56,7 @@ func milestones() []milestone {
 }
 
 // finalCopy returns the report of the copy behind the fence, if the event shows it.
-func finalCopy(e watch.Event) *state.SourceReport {
+func finalCopy(e watch.Event) *podresult.SourceReport {
 	p, ok := e.Object.(*corev1.Pod)
 	if !ok || p.Labels[metadata.ComponentLabel] != metadata.ComponentSalvage {
 		return nil

@@ -116,7 +116,7 @@ func serverHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 // provider of the certificate.
 func neededHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 	hosts := []string{"localhost", "*." + metadata.PeerServiceName(c.Name) + "." + c.Namespace + ".svc"}
-	for slot := range max((&state.Cluster{Object: c}).Replicas(), highestSlot+1) {
+	for slot := range max(state.ReplicasOf(c), highestSlot+1) {
 		hosts = append(hosts, metadata.MemberServiceName(c.Name, slot)+"."+c.Namespace+".svc")
 	}
 	return hosts

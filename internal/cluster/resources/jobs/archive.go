@@ -86,14 +86,13 @@ func archiveMetadata(a *v1alpha1.EtcdArchive, name, component string) metav1.Obj
 }
 
 // Archiver returns the Deployment that continuously backs up a cluster. It never runs more than one Pod at a time.
-func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployment {
-	c := observed.Object
+func Archiver(c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive) *appsv1.Deployment {
 	flags, volumes, mounts := reachMembers(c, followMembers(c)...)
 	command := append([]string{ArchiveProgram, "run"}, archivePlace(a.Spec.Destination, a.Namespace+"/"+a.Name)...)
 	command = append(command, "--work="+workPath, "--interval="+ArchiveInterval(a).String(),
 		fmt.Sprintf("--listen=:%d", ArchiverPort))
 	command = slices.Concat(command, flags, supersedesFlags(a))
-	pod := archivePod(observed, a, ComponentArchiver, observed.OperatorImage, command, volumes, mounts)
+	pod := archivePod(c, operator, a, ComponentArchiver, operator.OperatorImage, command, volumes, mounts)
 	placeArchiver(&pod.Spec, c, a)
 	// It can resume on another node. The settings that protect the members' nodes are not meant for it, and the
 	// cluster-autoscaler would otherwise keep its node forever because of its local storage.
@@ -120,8 +119,8 @@ func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployme
 
 // ArchiveTrial returns a Pod like the archiver's that only prints its version. It mounts no volume, so that it can run
 // next to the archiver. Other settings give it another name.
-func ArchiveTrial(observed *state.Cluster, a *v1alpha1.EtcdArchive) *corev1.Pod {
-	template := Archiver(observed, a).Spec.Template
+func ArchiveTrial(c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive) *corev1.Pod {
+	template := Archiver(c, operator, a).Spec.Template
 	pod := &corev1.Pod{
 		ObjectMeta: archiveMetadata(a, a.Name+"-trial-"+HelperSpec(&template)[:8], ComponentArchiveTrial),
 		Spec:       template.Spec,
@@ -212,11 +211,10 @@ func reachMembers(c *v1alpha1.EtcdCluster, flags ...string) ([]string, []corev1.
 
 // archivePod is a Pod like other helpers of the cluster, with the store's credentials, and its volume where it is one.
 func archivePod(
-	observed *state.Cluster, a *v1alpha1.EtcdArchive, component, image string, command []string,
-	volumes []corev1.Volume, mounts []corev1.VolumeMount,
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive, component, image string,
+	command []string, volumes []corev1.Volume, mounts []corev1.VolumeMount,
 ) corev1.PodTemplateSpec {
-	c := observed.Object
-	pod := helperPod(observed, "", component, "")
+	pod := helperPod(c, operator, "", component, "")
 	pod.Spec.RestartPolicy = corev1.RestartPolicyAlways
 	volumes = append(volumes, corev1.Volume{Name: workVolume, VolumeSource: corev1.VolumeSource{
 		EmptyDir: &corev1.EmptyDirVolumeSource{},

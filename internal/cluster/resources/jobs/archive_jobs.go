@@ -45,8 +45,9 @@ func RecallJobName(backup string) string { return backup + "-etcd-recall" }
 // ArchiveKeeper returns the CronJob that creates and verifies an archive's next full backup, either from the last one
 // plus the log or from a member's snapshot. It restores the data into an etcd of the cluster's version, with the
 // operator's binary alongside. Kept lists the UIDs of the archive's EtcdBackups, or is nil if they are unknown.
-func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []string) *batchv1.CronJob {
-	c := observed.Object
+func ArchiveKeeper(
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive, kept []string,
+) *batchv1.CronJob {
 	flags := []string{"--window=" + archiveWindow(a).String()}
 	if kept != nil {
 		flags = append(flags, "--owner="+string(a.UID), "--kept="+strings.Join(kept, ","))
@@ -74,7 +75,7 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 				},
 				Spec: batchv1.JobSpec{
 					BackoffLimit: new(int32(1)), ActiveDeadlineSeconds: new(int64(keeperTime.Seconds())),
-					Template: restoreTestPod(observed, a, component, command, flags...),
+					Template: restoreTestPod(c, operator, a, component, command, flags...),
 				},
 			},
 		},
@@ -122,12 +123,14 @@ func RepeatRun(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, interrupted *ba
 }
 
 // BackupJob returns the Job that takes the backup for an EtcdBackup.
-func BackupJob(observed *state.Cluster, a *v1alpha1.EtcdArchive, b *v1alpha1.EtcdBackup) *batchv1.Job {
+func BackupJob(
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive, b *v1alpha1.EtcdBackup,
+) *batchv1.Job {
 	flags := []string{"--name=" + b.Name, "--id=" + string(b.UID), "--owner=" + string(a.UID)}
 	if a.Spec.Snapshots != nil {
 		flags = append(flags, "--schedule")
 	}
-	pod := restoreTestPod(observed, a, ComponentBackup, "snapshot", flags...)
+	pod := restoreTestPod(c, operator, a, ComponentBackup, "snapshot", flags...)
 	pod.Labels[LabelBackup] = string(b.UID)
 	job := &batchv1.Job{
 		ObjectMeta: archiveMetadata(a, BackupJobName(b.Name), ComponentBackup),
@@ -136,15 +139,15 @@ func BackupJob(observed *state.Cluster, a *v1alpha1.EtcdArchive, b *v1alpha1.Etc
 	job.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(b, v1alpha1.GroupVersion.WithKind("EtcdBackup")),
 	}
-	metadata.Inherit(job, observed.Object)
+	metadata.Inherit(job, c)
 	return job
 }
 
 // restoreTestPod runs the archive's program in an image of etcd, so that it can start one on the data.
 func restoreTestPod(
-	observed *state.Cluster, a *v1alpha1.EtcdArchive, component, subcommand string, flags ...string,
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive, component, subcommand string,
+	flags ...string,
 ) corev1.PodTemplateSpec {
-	c := observed.Object
 	program := toolsPath + ArchiveProgram
 	command := append([]string{program, subcommand}, archivePlace(a.Spec.Destination, a.Namespace+"/"+a.Name)...)
 	command = append(append(command, "--work="+workPath), flags...)
@@ -157,9 +160,9 @@ func restoreTestPod(
 		more, certificates, mounted := reachMembers(c, "--endpoints="+strings.Join(c.Status.Endpoints, ","))
 		command, volumes, mounts = append(command, more...), append(volumes, certificates...), append(mounts, mounted...)
 	}
-	pod := archivePod(observed, a, component, member.Image(observed, ptr.Deref(c.Status.Version, "")),
-		command, volumes, mounts)
-	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
+	image := member.ImageOf(c, operator.ImageRepository, ptr.Deref(c.Status.Version, ""))
+	pod := archivePod(c, operator, a, component, image, command, volumes, mounts)
+	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", operator.OperatorImage,
 		[]string{OperatorProgram, "install", program, ArchiveProgram}, tools)}
 	setResources(&pod.Spec, c, archiveResources(c))
 	pod.Spec.Containers[0].ImagePullPolicy = member.PullPolicy(c.Spec.Image)

@@ -21,10 +21,11 @@ const (
 )
 
 // ArchiveList returns a one-off Pod that logs the contents of an archive. The backed-up cluster does not have to exist:
-// Object needs only a namespace. Anything else in its spec applies, as for other helper Pods.
-func ArchiveList(observed *state.Cluster, name string, at v1alpha1.ArchiveLocation, flags ...string) *corev1.Pod {
-	c := observed.Object
-	pod := helperPod(observed, name, ComponentArchiveList, "")
+// c needs only a namespace. Anything else in its spec applies, as for other helper Pods.
+func ArchiveList(
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, name string, at v1alpha1.ArchiveLocation, flags ...string,
+) *corev1.Pod {
+	pod := helperPod(c, operator, name, ComponentArchiveList, "")
 	pod.OwnerReferences = nil                 // the caller deletes it
 	delete(pod.Labels, metadata.LabelCluster) // it does not belong to a cluster
 	pod.Spec.RestartPolicy = corev1.RestartPolicyNever
@@ -32,7 +33,7 @@ func ArchiveList(observed *state.Cluster, name string, at v1alpha1.ArchiveLocati
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(0)) // it only reads
 	command := append([]string{ArchiveProgram, "list"}, archivePlace(at.Destination, at.Folder)...)
 	pod.Spec.Containers = []corev1.Container{
-		helper(c, helperContainer, observed.OperatorImage, append(command, flags...)),
+		helper(c, helperContainer, operator.OperatorImage, append(command, flags...)),
 	}
 	reachStore(pod.Labels, &pod.Spec, at)
 	if at.Destination.Volume != nil {

@@ -16,7 +16,7 @@ import (
 func TestArchiveList_Pod(t *testing.T) {
 	t.Parallel()
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
-	pod := ArchiveList(&state.Cluster{Object: c, OperatorImage: "quorate:dev"}, "list-1", v1alpha1.ArchiveLocation{
+	pod := ArchiveList(c, state.PodSettings{OperatorImage: "quorate:dev"}, "list-1", v1alpha1.ArchiveLocation{
 		Folder: "shop/demo",
 		Destination: v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{
 			Bucket: "backups", CredentialsSecret: &v1alpha1.SecretName{Name: "s3"},
@@ -28,7 +28,7 @@ func TestArchiveList_Pod(t *testing.T) {
 
 func TestArchiveList_PrefersNodeOfVolume(t *testing.T) {
 	t.Parallel()
-	pod := ArchiveList(spectest.Observed(spectest.Cluster()), "list-1", v1alpha1.ArchiveLocation{
+	pod := ArchiveList(spectest.Cluster(), spectest.Operator(), "list-1", v1alpha1.ArchiveLocation{
 		Folder:      "shop/demo",
 		Destination: v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: "backups"}},
 	})

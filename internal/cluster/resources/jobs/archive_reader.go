@@ -12,15 +12,17 @@ const archiveReaderSeconds = 4 * 60 * 60
 
 // ArchiveReader returns an idle Pod in which the plugin reads keys from an archive. It is like the Pod that lists an
 // archive, with disk space for a full copy.
-func ArchiveReader(observed *state.Cluster, name string, at v1alpha1.ArchiveLocation) *corev1.Pod {
-	pod := ArchiveList(observed, name, at, "--wait", "--work="+workPath)
+func ArchiveReader(
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, name string, at v1alpha1.ArchiveLocation,
+) *corev1.Pod {
+	pod := ArchiveList(c, operator, name, at, "--wait", "--work="+workPath)
 	pod.Spec.ActiveDeadlineSeconds = new(int64(archiveReaderSeconds))
 	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: workVolume, VolumeSource: corev1.VolumeSource{
 		EmptyDir: &corev1.EmptyDirVolumeSource{},
 	}})
 	container := &pod.Spec.Containers[0]
 	container.Command[1] = "read"
-	setResources(&pod.Spec, observed.Object, archiveResources(observed.Object))
+	setResources(&pod.Spec, c, archiveResources(c))
 	container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{Name: workVolume, MountPath: workPath})
 	return pod
 }

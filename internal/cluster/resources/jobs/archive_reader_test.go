@@ -12,7 +12,7 @@ import (
 
 func TestArchiveReader_WaitsWithDiskSpaceAndADeadline(t *testing.T) {
 	t.Parallel()
-	pod := ArchiveReader(spectest.Observed(spectest.Cluster()), "read-1", v1alpha1.ArchiveLocation{
+	pod := ArchiveReader(spectest.Cluster(), spectest.Operator(), "read-1", v1alpha1.ArchiveLocation{
 		Folder:      "shop/demo",
 		Destination: v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: "backups"}},
 	})

@@ -28,11 +28,11 @@ func TestArchivePods_EvictionAndEphemeralStorage(t *testing.T) {
 		pod         corev1.PodTemplateSpec
 		annotations map[string]string
 	}{
-		"the archiver, which runs all the time, can be evicted": {Archiver(c, spectest.Archive()).Spec.Template, map[string]string{
+		"the archiver, which runs all the time, can be evicted": {Archiver(c.Object, c.PodSettings, spectest.Archive()).Spec.Template, map[string]string{
 			"cluster-autoscaler.kubernetes.io/safe-to-evict": "true", "note": "a",
 		}},
-		"a restore test may finish": {ArchiveKeeper(c, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template, kept},
-		"a backup may finish":       {BackupJob(c, spectest.Archive(), &v1alpha1.EtcdBackup{}).Spec.Template, kept},
+		"a restore test may finish": {ArchiveKeeper(c.Object, c.PodSettings, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template, kept},
+		"a backup may finish":       {BackupJob(c.Object, c.PodSettings, spectest.Archive(), &v1alpha1.EtcdBackup{}).Spec.Template, kept},
 	} {
 		t.Run(name, func(t *testing.T) {
 			delete(row.pod.Annotations, metadata.AnnotationApplied)
@@ -60,8 +60,8 @@ func TestArchivePods_LimitsOfMembers(t *testing.T) {
 	c := spectest.Observed(spectest.Cluster(spectest.PodSpec(v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Limits: limits}})))
 	a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo"}}
 	for _, pod := range []corev1.PodSpec{
-		Archiver(c, a).Spec.Template.Spec, ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template.Spec,
-		BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
+		Archiver(c.Object, c.PodSettings, a).Spec.Template.Spec, ArchiveKeeper(c.Object, c.PodSettings, a, nil).Spec.JobTemplate.Spec.Template.Spec,
+		BackupJob(c.Object, c.PodSettings, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
 	} {
 		for _, container := range slices.Concat(pod.InitContainers, pod.Containers) {
 			r := container.Resources
@@ -79,8 +79,8 @@ func TestArchivePods_LimitsOfMembers(t *testing.T) {
 func TestArchivePods_ReadAsRoot(t *testing.T) {
 	c, a := spectest.Observed(spectest.Cluster()), &v1alpha1.EtcdArchive{}
 	for name, pod := range map[string]corev1.PodSpec{
-		"the archiver": Archiver(c, a).Spec.Template.Spec,
-		"a backup":     BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
+		"the archiver": Archiver(c.Object, c.PodSettings, a).Spec.Template.Spec,
+		"a backup":     BackupJob(c.Object, c.PodSettings, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
 	} {
 		root := certs.CertificateSecretName("demo", state.OperatorCertificate)
 		if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Secret != nil && v.Secret.SecretName == root }) {
@@ -97,7 +97,7 @@ func TestArchiver_SameForAnyMembers(t *testing.T) {
 		for _, slot := range slots {
 			c.Object.Status.Endpoints = append(c.Object.Status.Endpoints, metadata.ClientURL(c.Object, slot))
 		}
-		return Archiver(c, spectest.Archive()).Spec.Template
+		return Archiver(c.Object, c.PodSettings, spectest.Archive()).Spec.Template
 	}
 	for _, slots := range [][]int{{0, 1, 2}, {1, 2, 3}, {0, 1, 2, 3, 4}} {
 		if diff := cmp.Diff(with(0), with(slots...)); diff != "" {
@@ -112,7 +112,7 @@ func TestArchiveObjects_InheritLabels(t *testing.T) {
 	a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{
 		ClusterName: "demo", Snapshots: &v1alpha1.ArchiveSnapshots{Schedule: "@daily"},
 	}}
-	archiver, keeper, backup := Archiver(c, a), ArchiveKeeper(c, a, nil), BackupJob(c, a, &v1alpha1.EtcdBackup{})
+	archiver, keeper, backup := Archiver(c.Object, c.PodSettings, a), ArchiveKeeper(c.Object, c.PodSettings, a, nil), BackupJob(c.Object, c.PodSettings, a, &v1alpha1.EtcdBackup{})
 	first := FirstSnapshot(a, keeper)
 	for what, labels := range map[string]map[string]string{
 		"the archiver": archiver.Labels, "its Pod": archiver.Spec.Template.Labels,
@@ -146,10 +146,10 @@ func TestArchiver_LeavesDeadNodeSoon(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := spectest.Observed(spectest.Cluster(spectest.PodSpec(v1alpha1.PodSpec{Tolerations: row.user})))
-			if diff := cmp.Diff(row.want, Archiver(c, spectest.Archive()).Spec.Template.Spec.Tolerations); diff != "" {
+			if diff := cmp.Diff(row.want, Archiver(c.Object, c.PodSettings, spectest.Archive()).Spec.Template.Spec.Tolerations); diff != "" {
 				t.Errorf("tolerations (-want +got):\n%s", diff)
 			}
-			if diff := cmp.Diff(row.user, ArchiveKeeper(c, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template.Spec.Tolerations); diff != "" {
+			if diff := cmp.Diff(row.user, ArchiveKeeper(c.Object, c.PodSettings, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template.Spec.Tolerations); diff != "" {
 				t.Errorf("tolerations of a restore test, which may finish (-want +got):\n%s", diff)
 			}
 		})

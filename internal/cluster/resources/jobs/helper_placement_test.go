@@ -38,8 +38,8 @@ func TestHelperPods_ExemptFromMemberSeparation(t *testing.T) {
 		}{
 			"a member":       {pod.Labels, true},
 			"another etcd":   {app.MatchLabels, true},
-			"a restore":      {helperPod(observed, "", metadata.ComponentSalvage, "").Labels, false},
-			"a restore test": {ArchiveKeeper(observed, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template.Labels, false},
+			"a restore":      {helperPod(c, observed.PodSettings, "", metadata.ComponentSalvage, "").Labels, false},
+			"a restore test": {ArchiveKeeper(observed.Object, observed.PodSettings, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template.Labels, false},
 		} {
 			if got := selector.Matches(tc.labels); got != tc.want {
 				t.Errorf("%s selects %s: %t, want %t", selector, name, got, tc.want)

@@ -22,8 +22,7 @@ import (
 
 // helperPod is a Pod without containers. No Service of the operator selects it. It has the members' security settings
 // and the user's labels and annotations, which policies and injectors in the namespace may depend on.
-func helperPod(observed *state.Cluster, name, component, node string) *corev1.Pod {
-	c := observed.Object
+func helperPod(c *v1alpha1.EtcdCluster, operator state.PodSettings, name, component, node string) *corev1.Pod {
 	template, user := member.PodTemplateSpec(c), member.UserMetadata(c)
 	annotations := maps.Clone(user.Annotations)
 	maps.DeleteFunc(annotations, func(key, _ string) bool { // they name a container that this Pod does not have
@@ -40,7 +39,7 @@ func helperPod(observed *state.Cluster, name, component, node string) *corev1.Po
 			EnableServiceLinks:           new(false),
 			ServiceAccountName:           ptr.Deref(cmp.Or(settings(c).ServiceAccountName, template.ServiceAccountName), ""),
 			AutomountServiceAccountToken: new(false),
-			SecurityContext:              member.PodSecurityContext(template.SecurityContext, observed.PlatformIDs),
+			SecurityContext:              member.PodSecurityContext(template.SecurityContext, operator.PlatformIDs),
 			ImagePullSecrets:             member.PullSecrets(c.Spec.Image),
 			Tolerations:                  template.Tolerations,
 			RuntimeClassName:             template.RuntimeClassName,

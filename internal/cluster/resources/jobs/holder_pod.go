@@ -27,7 +27,7 @@ const (
 // With lock, it also keeps etcd from opening the database, and is ready once it does.
 func HolderPod(c *state.Cluster, volume, node string, lock bool) *corev1.Pod {
 	c = member.ClusterFor(c, state.NewCluster)
-	pod := helperPod(c, c.Object.Name+"-"+metadata.ComponentHolder, metadata.ComponentHolder, node)
+	pod := helperPod(c.Object, c.PodSettings, c.Object.Name+"-"+metadata.ComponentHolder, metadata.ComponentHolder, node)
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(0)) // it writes nothing, and must not outlast a node that is down
 	pod.Spec.Volumes = []corev1.Volume{pvcVolume(member.DataVolume, volume)}
 	container := helper(c.Object, helperContainer, c.OperatorImage, []string{OperatorProgram, "hold-volume"},

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -68,7 +69,7 @@ func ArchiveInspectionPod(observed *state.Cluster, a state.ArchiveSource) *corev
 }
 
 func inspectionPod(c *state.Cluster, name, node string) *corev1.Pod {
-	pod := helperPod(c, name, metadata.ComponentInspection, node)
+	pod := helperPod(c.Object, c.PodSettings, name, metadata.ComponentInspection, node)
 	// It only reads, so there is no need to wait for it to terminate if its node is down.
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(0))
 	return pod
@@ -114,7 +115,7 @@ func RecordConfirms(pod *corev1.Pod, token string) {
 
 // ParseInspection decodes a Pod that reads a volume or an archive.
 func ParseInspection(pod *corev1.Pod) state.Inspection {
-	var report state.DataReport
+	var report podresult.DataReport
 	helper, succeeded, _ := parseHelper(pod, &report)
 	i := state.Inspection{
 		HelperPod: helper, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),

@@ -25,7 +25,7 @@ import (
 func restorePod(observed *state.Cluster, r state.Reseed, readsMinor bool) *corev1.Pod {
 	c := observed.Object
 	restore, first := r.Restore, records.SeededMember(c, r)
-	pod := helperPod(observed, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")
+	pod := helperPod(c, observed.PodSettings, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")
 	program := toolsPath + ArchiveProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		pvcVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),

@@ -33,7 +33,7 @@ func TestRestorePods_PlacedLikeMembers(t *testing.T) {
 	}
 	c, a := spectest.Observed(spectest.Cluster(onPool())), spectest.Archive()
 	member := member.Pod(c.Object, spectest.Bootstrapped(c.Object, 0, "3.6.17"), state.Start{})
-	restore, test := SeedPod(c, spectest.RestoreOf(a)), ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template
+	restore, test := SeedPod(c, spectest.RestoreOf(a)), ArchiveKeeper(c.Object, c.PodSettings, a, nil).Spec.JobTemplate.Spec.Template
 	for name, pod := range map[string]corev1.PodSpec{"the restore": restore.Spec, "the restore test": test.Spec} {
 		if diff := cmp.Diff(placement(member.Spec), placement(pod)); diff != "" {
 			t.Errorf("%s is not placed like a member:\n%s", name, diff)
@@ -49,15 +49,15 @@ func TestRestorePods_PlacedLikeMembers(t *testing.T) {
 func TestArchiver_NodeAffinity(t *testing.T) {
 	c, a := spectest.Observed(spectest.Cluster(onPool())), spectest.Archive()
 	a.Spec.Destination = v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "backups"}}
-	if got := Archiver(c, a).Spec.Template.Spec.Affinity; len(member.RequiredTerms(got)) != 1 {
+	if got := Archiver(c.Object, c.PodSettings, a).Spec.Template.Spec.Affinity; len(member.RequiredTerms(got)) != 1 {
 		t.Errorf("with a bucket the affinity is %v", got)
 	}
 	a.Spec.Destination = v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: "backups"}}
-	got := Archiver(c, a).Spec.Template.Spec.Affinity
+	got := Archiver(c.Object, c.PodSettings, a).Spec.Template.Spec.Affinity
 	if len(member.RequiredTerms(got)) != 0 || len(got.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution) != 1 {
 		t.Errorf("with a volume the affinity is %v", got)
 	}
-	if got := BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec.Affinity; len(member.RequiredTerms(got)) != 0 {
+	if got := BackupJob(c.Object, c.PodSettings, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec.Affinity; len(member.RequiredTerms(got)) != 0 {
 		t.Errorf("with a volume the affinity of an EtcdBackup is %v", got)
 	}
 }
@@ -66,7 +66,7 @@ func TestRestoreTest_NotRepelledByMemberAntiAffinity(t *testing.T) {
 	c := spectest.Observed(spectest.Cluster(spectest.PodSpec(v1alpha1.PodSpec{Affinity: &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{TopologyKey: corev1.LabelHostname}},
 	}}})))
-	if labels := ArchiveKeeper(c, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template.Labels; labels[metadata.LabelCluster] != "" {
+	if labels := ArchiveKeeper(c.Object, c.PodSettings, spectest.Archive(), nil).Spec.JobTemplate.Spec.Template.Labels; labels[metadata.LabelCluster] != "" {
 		t.Errorf("the restore test has the members' label: %v", labels)
 	}
 }

@@ -11,11 +11,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 const (
@@ -58,7 +60,7 @@ func SeedPod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 		return restorePod(observed, r, false)
 	}
 	chosen, first := *source.Volume, records.SeededMember(c, r)
-	pod := helperPod(observed, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")
+	pod := helperPod(c, observed.PodSettings, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")
 	program := toolsPath + OperatorProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		pvcVolume(sourceVolume, chosen.Volume),
@@ -125,7 +127,7 @@ func restoreOf(loss state.QuorumLoss, source state.DataSource) *state.Restore {
 
 // ParseSeedPod decodes the Pod that salvages data.
 func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
-	var report state.SeedReport
+	var report podresult.SeedReport
 	helper, succeeded, failed := parseHelper(pod, &report)
 	s := state.SeedPod{HelperPod: helper, Node: pod.Spec.NodeName, IP: pod.Status.PodIP}
 	if succeeded {
@@ -135,14 +137,14 @@ func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
 		s.Authentication = cmp.Or(s.Authentication, authenticationIn(container.Command))
 	}
 	if failed != nil {
-		failure := state.ParseAgentFailure(failed.Message)
+		failure := podresult.ParseFailure(failed.Message)
 		s.Failure = state.StripVarying(strings.Join(strings.Fields(failure.Message), " "))
 		if to := failure.Fallback; to != nil {
 			s.Fallback = &v1alpha1.RestoreTarget{Lineage: &to.Lineage, Revision: &to.Revision}
 		}
 		s.Refused = slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
 			exit := member.LastExit(&status)
-			return exit != nil && exit.Code == state.ExitRefused
+			return exit != nil && exit.Code == podresult.ExitRefused
 		})
 	}
 	if s.Failure != "" && s.Problem != nil && s.Problem.Cause.Reason == reasons.CrashLoop.Reason {

@@ -11,9 +11,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 func TestHelperPods(t *testing.T) {
@@ -95,10 +95,10 @@ func TestParseInspection(t *testing.T) {
 		Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 	tests := map[string]struct {
 		status  corev1.ContainerStatus
-		report  *state.DataReport
+		report  *podresult.DataReport
 		waiting string
 	}{
-		"it succeeded":                {ended(0, `{"memberID":10}`), &state.DataReport{MemberID: 10}, ""},
+		"it succeeded":                {ended(0, `{"memberID":10}`), &podresult.DataReport{MemberID: 10}, ""},
 		"it failed":                   {ended(1, "no space left"), nil, "it failed: no space left"},
 		"it ran out of memory":        {ended(137, ""), nil, "it was killed, probably because it ran out of memory"},
 		"it is retried":               {retried, nil, "it failed: no space left"},

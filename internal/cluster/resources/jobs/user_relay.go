@@ -21,10 +21,11 @@ const relaySeconds = 8 * 60 * 60
 // UserRelay is a Pod in the user's namespace that passes TCP connections from its loopback interface on to the members.
 // TLS is end to end, so the Pod holds no credentials. It may have an application's labels, to match a NetworkPolicy:
 // its owner keeps a ReplicaSet from adopting it, and its readiness gate keeps it out of Services.
-// Object needs only a namespace, as for ArchiveList.
-func UserRelay(observed *state.Cluster, u *v1alpha1.EtcdUser, name, image string) *corev1.Pod {
-	c := observed.Object
-	pod := helperPod(observed, name, "", "")
+// c needs only a namespace, as for ArchiveList.
+func UserRelay(
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, u *v1alpha1.EtcdUser, name, image string,
+) *corev1.Pod {
+	pod := helperPod(c, operator, name, "", "")
 	pod.Labels = metadata.Merge(map[string]string{metadata.ManagedByLabel: metadata.ManagedBy},
 		member.UserMetadata(c).Labels)
 	pod.OwnerReferences = []metav1.OwnerReference{{

@@ -16,7 +16,7 @@ func TestUserRelay_HasNoSecretOrToken(t *testing.T) {
 		{Name: "TEAM", Value: "shop"},
 		{Name: "HTTPS_PROXY", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{Key: "proxy"}}},
 	}}
-	pod := UserRelay(spectest.Observed(c), &v1alpha1.EtcdUser{}, "relay", "etcd").Spec
+	pod := UserRelay(c, spectest.Operator(), &v1alpha1.EtcdUser{}, "relay", "etcd").Spec
 	if env := pod.Containers[0].Env; len(env) != 1 || env[0].Name != "TEAM" {
 		t.Errorf("the environment is %v, want only TEAM", env)
 	}

@@ -14,7 +14,7 @@ import (
 // release's official image. A mirror, a digest or a preloaded image may provide no other release. Flags and sources
 // need no check, because the current default accepts all that the first did, which tests with real etcd confirm.
 func DefaultVersion(c *v1alpha1.EtcdCluster, repository string) string {
-	official := imageOf(c, repository, releases.Default) == DefaultImageRepository+":v"+releases.Default
+	official := ImageOf(c, repository, releases.Default) == DefaultImageRepository+":v"+releases.Default
 	if official && PullPolicy(c.Spec.Image) != corev1.PullNever {
 		return releases.Default
 	}

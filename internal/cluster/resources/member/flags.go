@@ -104,7 +104,7 @@ func identityFlags() []memberFlag {
 
 // peerListener follows the member's own peer URL, which is still http for a while after TLS was enabled.
 func (r rendering) peerListener() string {
-	return url(metadata.SchemeWith(metadata.WantsTLS(r.cluster) && !state.PlainURL(r.incarnation.PeerURL)),
+	return url(metadata.SchemeWith(metadata.WantsTLS(r.cluster) && !metadata.PlainURL(r.incarnation.PeerURL)),
 		r.wildcard, metadata.PeerPort)
 }
 

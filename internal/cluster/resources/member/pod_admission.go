@@ -19,7 +19,7 @@ func BypassesAdmission(pod, tried *corev1.Pod, c *state.Cluster, requested strin
 		return false
 	}
 	former := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Image: record.Image}}
-	asked := imageOf(former, c.ImageRepository, record.Version)
+	asked := ImageOf(former, c.ImageRepository, record.Version)
 	if repositoryOf(has.Image) != repositoryOf(asked) {
 		return repositoryOf(has.Image) != repositoryOf(requested) // unless the spec names the mirror itself by now
 	}

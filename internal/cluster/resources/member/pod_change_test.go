@@ -185,7 +185,7 @@ func TestImage_RepositoryPrecedence(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := spectest.Cluster()
 			c.Spec.Image = tc.spec
-			observed := &state.Cluster{Object: c, ImageRepository: tc.operators}
+			observed := &state.Cluster{Object: c, PodSettings: state.PodSettings{ImageRepository: tc.operators}}
 			if got := Image(observed, "3.6.16"); got != tc.want {
 				t.Errorf("the image is %s, want %s", got, tc.want)
 			}
@@ -218,7 +218,7 @@ func TestImage_Tag(t *testing.T) {
 		"never the image of another version": {upgraded, "etcd:3.6.16-r0"},
 		"the proven template keeps its tag":  {WithTemplate(upgraded, proven), "etcd:3.6.16-r6"},
 	} {
-		if got := imageOf(tc.cluster, "", "3.6.16"); got != tc.want {
+		if got := ImageOf(tc.cluster, "", "3.6.16"); got != tc.want {
 			t.Errorf("%s: the image is %s, want %s", name, got, tc.want)
 		}
 	}

@@ -34,7 +34,7 @@ const (
 func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) corev1.Container {
 	return corev1.Container{
 		Name:            EtcdContainer,
-		Image:           imageOf(c, start.ImageRepository, i.Version),
+		Image:           ImageOf(c, start.ImageRepository, i.Version),
 		ImagePullPolicy: PullPolicy(c.Spec.Image),
 		// Found through PATH: official images have it in /usr/local/bin, other builds elsewhere, and an image's own
 		// entrypoint may be a script that adds settings of its own.
@@ -57,11 +57,12 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 
 // Image is the image of an etcd version: with the tag and digest in the spec if they are of this version.
 func Image(c *state.Cluster, version string) string {
-	return imageOf(c.Object, c.ImageRepository, version)
+	return ImageOf(c.Object, c.ImageRepository, version)
 }
 
-// imageOf prefers the repository in the spec, then the operator's default, and then the official one.
-func imageOf(c *v1alpha1.EtcdCluster, operators, version string) string {
+// ImageOf is the same without an observation. It prefers the repository in the spec, then the operator's default, and
+// then the official one.
+func ImageOf(c *v1alpha1.EtcdCluster, operators, version string) string {
 	spec := imageSpecFor(c, version)
 	image := ptr.Deref(spec.Repository, cmp.Or(operators, DefaultImageRepository)) + ":" + ptr.Deref(spec.Tag, "v"+version)
 	if spec.Digest != nil {

@@ -38,7 +38,7 @@ func readDrain(pod *corev1.Pod, p *state.Pod) {
 	p.Voter = role == metadata.RoleVoter || p.Withdrawn
 	p.HasServiceLabel = pod.Labels[metadata.LabelMemberService] != ""
 	p.Clients = state.Clients(pod.Labels[metadata.LabelClients])
-	p.Defragmentations = metadata.BackoffIn(pod.Annotations, metadata.AnnotationDefragmentationRestart)
+	p.Defragmentations = state.BackoffIn(pod.Annotations, metadata.AnnotationDefragmentationRestart)
 	p.Drains = container != nil && container.Lifecycle != nil && container.Lifecycle.PreStop != nil
 }
 

@@ -9,9 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // Labels of the objects.
@@ -215,7 +215,15 @@ func ShortHash(s string) string {
 // OwnsData reports whether the PVCs and the latch are deleted with the EtcdCluster. With reclaimPolicy Retain they have
 // no owner, so that garbage collection leaves them alone.
 func OwnsData(c *v1alpha1.EtcdCluster) bool {
-	return (&state.Cluster{Object: c}).ReclaimPolicy() == v1alpha1.ReclaimDelete
+	return ReclaimPolicy(c) == v1alpha1.ReclaimDelete
+}
+
+// ReclaimPolicy is the policy that the spec asks for, or its default.
+func ReclaimPolicy(c *v1alpha1.EtcdCluster) v1alpha1.ReclaimPolicy {
+	if c.Spec.Storage.Ephemeral != nil {
+		return v1alpha1.ReclaimDelete
+	}
+	return ptr.Deref(c.Spec.Storage.ReclaimPolicy, v1alpha1.ReclaimRetain)
 }
 
 // SetOwner adds or removes the EtcdCluster as the object's controlling owner. Other owner references are kept, so that

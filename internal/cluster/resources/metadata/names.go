@@ -10,7 +10,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // Ports of a member. The first two are etcd's standard ports. The third serves /metrics, /livez and /readyz over plain
@@ -113,7 +112,7 @@ func TLSMode(c *v1alpha1.EtcdCluster) v1alpha1.TLSMode {
 // PublishesTLS reports whether clients should use https now. While a cluster changes from plain text to TLS, its
 // endpoints stay http until every member accepts https.
 func PublishesTLS(c *v1alpha1.EtcdCluster) bool {
-	return WantsTLS(c) && !slices.ContainsFunc(c.Status.Endpoints, state.PlainURL)
+	return WantsTLS(c) && !slices.ContainsFunc(c.Status.Endpoints, PlainURL)
 }
 
 // PeerURL is the URL at which the peers reach a member once the cluster matches its spec. It is part of the member's
@@ -169,6 +168,12 @@ func SchemeWith(tls bool) string {
 	}
 	return PlainScheme
 }
+
+// PlainURL reports whether the URL uses http.
+func PlainURL(url string) bool { return strings.HasPrefix(url, PlainScheme) }
+
+// SecureURL reports whether the URL uses https. An unknown URL is neither plain nor secure.
+func SecureURL(url string) bool { return strings.HasPrefix(url, TLSScheme) }
 
 // HasTLSScheme reports whether a recorded peer URL, or a list that begins with a member's name, uses TLS.
 func HasTLSScheme(recorded string) bool {

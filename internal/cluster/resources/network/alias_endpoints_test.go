@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -38,7 +39,7 @@ func TestParseAlias_ClientPorts(t *testing.T) {
 	c.Latch = &state.Latch{Formed: true}
 	c.Reseeds = []*state.Reseed{{
 		Restore:  &state.Restore{Adopt: &state.TakeoverOrigin{Endpoints: []string{"http://old:4001"}}},
-		Takeover: state.Takeover{Copy: &state.SourceReport{}},
+		Takeover: state.Takeover{Copy: &podresult.SourceReport{}},
 	}}
 	peer := corev1.ServicePort{Name: "peer", Port: 2380}
 	for name, row := range map[string]struct {

@@ -13,6 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -49,7 +51,7 @@ func NewLatch(c *v1alpha1.EtcdCluster, generation int64, token string, size int,
 func NewLatchWith(
 	c *v1alpha1.EtcdCluster, generation int64, token string, size int, version string, tls bool,
 ) state.Latch {
-	l := state.Latch{Generation: generation, Token: token, Size: size, Version: version, LogSince: state.Minor(version)}
+	l := state.Latch{Generation: generation, Token: token, Size: size, Version: version, LogSince: releases.Minor(version)}
 	if metadata.OwnsData(c) {
 		l.Owner = c.UID
 	}
@@ -58,10 +60,10 @@ func NewLatchWith(
 	for slot := range size {
 		url := metadata.PeerURLWith(c, slot, tls)
 		members = append(members, state.InitialMember{Name: metadata.MemberName(c.Name, slot), PeerURL: url})
-		ids = append(ids, state.BootstrapMemberID(url, token))
+		ids = append(ids, etcdid.BootstrapMemberID(url, token))
 	}
 	l.InitialCluster = state.InitialCluster(members)
-	l.ClusterID = state.BootstrapClusterID(ids)
+	l.ClusterID = etcdid.BootstrapClusterID(ids)
 	return l
 }
 
@@ -86,7 +88,7 @@ func LatchMembers(c *v1alpha1.EtcdCluster, l state.Latch) []state.Incarnation {
 			Size:          l.Size,
 			BootstrapList: l.InitialCluster,
 			ClusterID:     l.ClusterID,
-			MemberID:      state.BootstrapMemberID(url, l.Token),
+			MemberID:      etcdid.BootstrapMemberID(url, l.Token),
 			PeerURL:       url,
 			Version:       l.Version,
 		})
@@ -118,7 +120,7 @@ func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 			latchSince:          l.Since.UTC().Format(time.RFC3339),
 		},
 	}
-	cm.Data = metadata.WithBackoff(cm.Data, latchLearners, l.Learners)
+	cm.Data = state.WithBackoff(cm.Data, latchLearners, l.Learners)
 	if l.Origin != "" {
 		cm.Data[latchOrigin] = l.Origin
 	}
@@ -147,7 +149,7 @@ func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 		InitialCluster:  r.Text(latchInitialCluster),
 		ClusterID:       r.ID(latchClusterID),
 		Launched:        r.IDs(latchLaunched),
-		Learners:        metadata.BackoffIn(cm.Data, latchLearners),
+		Learners:        state.BackoffIn(cm.Data, latchLearners),
 		Formed:          r.Flag(latchFormed),
 		Since:           r.Time(latchSince),
 		Origin:          cm.Data[latchOrigin],
@@ -186,9 +188,9 @@ func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 			return fmt.Errorf("%s has %q instead of %s=%s; restore it. If it was copied from another "+
 				"cluster or namespace, its data can be used only there", latchInitialCluster, entry, wantName, wantURL)
 		}
-		ids = append(ids, state.BootstrapMemberID(url, l.Token))
+		ids = append(ids, etcdid.BootstrapMemberID(url, l.Token))
 	}
-	if id := state.BootstrapClusterID(ids); id != l.ClusterID {
+	if id := etcdid.BootstrapClusterID(ids); id != l.ClusterID {
 		return fmt.Errorf("%s is %s, but etcd derives %s from the members and the token; restore them",
 			latchClusterID, metadata.FormatID(l.ClusterID), metadata.FormatID(id))
 	}

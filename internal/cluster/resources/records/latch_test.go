@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
@@ -63,7 +64,7 @@ func TestNewLatchDerivesWhatEtcdDerives(t *testing.T) {
 	for slot, m := range members {
 		want := state.Incarnation{
 			Slot: slot, Generation: 1, Token: spectest.Token, Size: 3, BootstrapList: list, ClusterID: l.ClusterID,
-			MemberID: state.BootstrapMemberID(metadata.PeerURL(spectest.Cluster(), slot), spectest.Token),
+			MemberID: etcdid.BootstrapMemberID(metadata.PeerURL(spectest.Cluster(), slot), spectest.Token),
 			PeerURL:  metadata.PeerURL(spectest.Cluster(), slot), Version: "3.6.16",
 		}
 		if diff := cmp.Diff(want, m); diff != "" {

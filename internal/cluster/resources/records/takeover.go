@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -16,7 +17,7 @@ const AnnotationTakeover = "quorate.dev/take-over"
 
 // FenceOf returns the ID of the alarm with which a restore Pod of the current spec fences its source.
 func FenceOf(c *v1alpha1.EtcdCluster, r state.Reseed) uint64 {
-	return state.FenceID(SeededMember(c, r).MemberID)
+	return etcdid.FenceID(SeededMember(c, r).MemberID)
 }
 
 // ParseTakeover decodes the progress that a recovery ConfigMap records. It is zero before the consent.

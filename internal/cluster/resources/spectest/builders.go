@@ -109,9 +109,12 @@ func Golden(t *testing.T, name string, obj any) {
 	}
 }
 
+// Operator has the settings of an operator that knows its own image.
+func Operator() state.PodSettings { return state.PodSettings{OperatorImage: "quorate.dev/quorate:v1"} }
+
 // Observed is the cluster as seen by an operator that knows its own image.
 func Observed(c *v1alpha1.EtcdCluster) *state.Cluster {
-	return &state.Cluster{Object: c, OperatorImage: "quorate.dev/quorate:v1"}
+	return &state.Cluster{Object: c, PodSettings: Operator()}
 }
 
 // Recovery is the record of a recovery in which demo-0 survived and demo-1 is missing.

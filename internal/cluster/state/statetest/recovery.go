@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
@@ -36,9 +37,9 @@ func (b *Builder) Lose(slots ...int) *Builder {
 // of the bootstrap.
 func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 	m := b.member(slot)
-	r := state.DataReport{
+	r := podresult.DataReport{
 		ClusterID: b.c.Latch.ClusterID, MemberID: m.ID, Term: term, Commit: index - 1, LastTerm: term, LastIndex: index,
-		Fingerprint: state.Fingerprint{Revision: int64(100*term + index), Keys: 10},
+		Fingerprint: podresult.Fingerprint{Revision: int64(100*term + index), Keys: 10},
 	}
 	for _, in := range records.LatchMembers(b.c.Object, *b.c.Latch) {
 		r.Voters = append(r.Voters, in.MemberID)
@@ -57,7 +58,7 @@ func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 }
 
 // Archive adds an EtcdArchive of the cluster, and a fresh inspection of it.
-func (b *Builder) Archive(name string, r state.DataReport) *Builder {
+func (b *Builder) Archive(name string, r podresult.DataReport) *Builder {
 	a := state.ArchiveSource{Name: name, Location: v1alpha1.ArchiveLocation{Folder: "default/" + name}}
 	pod := jobs.ArchiveInspectionPod(b.c, a)
 	r.ClusterID = cmp.Or(r.ClusterID, b.c.Latch.ClusterID)

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -17,7 +18,7 @@ func (b *Builder) secure() {
 	if l := c.Latch; l != nil {
 		recreated := records.NewLatch(c.Object, l.Generation, l.Token, l.Size, l.Version)
 		for slot, in := range records.LatchMembers(c.Object, recreated) {
-			ids[state.BootstrapMemberID(PeerURL(slot), l.Token)] = in.MemberID
+			ids[etcdid.BootstrapMemberID(PeerURL(slot), l.Token)] = in.MemberID
 		}
 		l.InitialCluster, l.ClusterID, c.Etcd.ClusterID = recreated.InitialCluster, recreated.ClusterID, recreated.ClusterID
 		for i, id := range l.Launched {

@@ -115,7 +115,7 @@ func TestArchiver_NotStoppedForARejectedPod(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c, a := statetest.Formed(1).Build(), spectest.Archive()
-			api := kubetest.New(t, jobs.Archiver(c, a))
+			api := kubetest.New(t, jobs.Archiver(c.Object, c.PodSettings, a))
 			api.Before = func(_ context.Context, _ client.WithWatch, verb string, _ client.Object) error {
 				if verb == "try to create" {
 					return tt.answer
@@ -124,7 +124,7 @@ func TestArchiver_NotStoppedForARejectedPod(t *testing.T) {
 			}
 			a.Spec.ServiceAccountName = new("other")
 			e := Executor{Client: api, Live: api, Memory: &Memory{}}
-			refusals, err := e.Archive(t.Context(), &backups.Archive{Object: a}, plan.Archive{Archiver: jobs.Archiver(c, a)})
+			refusals, err := e.Archive(t.Context(), &backups.Archive{Object: a}, plan.Archive{Archiver: jobs.Archiver(c.Object, c.PodSettings, a)})
 			if err != nil || (len(api.Writes) > 0) != tt.replaced || (refusals.Write == nil) != tt.replaced {
 				t.Errorf("the writes are %q, and the refusal is %+v (%v)", api.Writes, refusals.Write, err)
 			}

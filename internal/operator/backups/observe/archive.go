@@ -83,7 +83,7 @@ func (o Observer) readPodsAndJobs(ctx context.Context, seen *backups.Archive) er
 func (o Observer) readCluster(ctx context.Context, seen *backups.Archive) error {
 	c, err := find[v1alpha1.EtcdCluster](ctx, o.Client, seen.Object.Namespace, seen.Object.Spec.ClusterName)
 	seen.ClusterExists = c != nil
-	if c != nil && len(c.Status.Endpoints) > 0 && o.Operator.Image != "" {
+	if c != nil && len(c.Status.Endpoints) > 0 && o.Operator.OperatorImage != "" {
 		seen.Cluster = c
 	}
 	return err

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/plan"
 	"github.com/quorate/quorate/internal/operator/backups/status"
@@ -46,7 +47,7 @@ func downWithArchivers(t *testing.T, count int) Observer {
 		})
 	}
 	api := kubetest.New(t, objects...)
-	return Observer{Client: api, Live: api, Operator: backups.Operator{Image: "quorate:dev"}, Memory: &Memory{}}
+	return Observer{Client: api, Live: api, Operator: backups.Operator{PodSettings: state.PodSettings{OperatorImage: "quorate:dev"}}, Memory: &Memory{}}
 }
 
 func TestArchive_SilentArchiverCostsOneTimeout(t *testing.T) {

@@ -61,8 +61,8 @@ func (d *Archive) planObjects(seen *backups.Archive) {
 	if settings == nil {
 		return
 	}
-	cluster := seen.Operator.ForPods(settings.In(seen.Cluster))
-	d.CronJob = jobs.ArchiveKeeper(cluster, seen.Object, seen.Kept)
+	cluster, operator := settings.In(seen.Cluster), seen.Operator.PodSettings
+	d.CronJob = jobs.ArchiveKeeper(cluster, operator, seen.Object, seen.Kept)
 	settings.Record(d.CronJob)
 	if seen.Volume.AttachesOnce {
 		jobs.RequireBackupNode(&d.CronJob.Spec.JobTemplate.Spec.Template.Spec)
@@ -73,7 +73,7 @@ func (d *Archive) planObjects(seen *backups.Archive) {
 	case seen.TakesSnapshots():
 		d.EndArchiver, d.Run = ownArchiver(seen), cmp.Or(extraSnapshot(seen, d.CronJob), repeatedRun(seen, d.CronJob))
 	default:
-		d.Archiver, d.Run = jobs.Archiver(cluster, seen.Object), repeatedRun(seen, d.CronJob)
+		d.Archiver, d.Run = jobs.Archiver(cluster, operator, seen.Object), repeatedRun(seen, d.CronJob)
 	}
 }
 

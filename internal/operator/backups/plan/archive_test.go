@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
 
@@ -22,7 +23,7 @@ var now = time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
 // working is an archive whose objects are as planned, for a cluster that is Ready.
 func working() *backups.Archive {
 	seen := &backups.Archive{
-		Object: spectest.Archive(), Now: now, Operator: backups.Operator{Image: "quorate:dev"},
+		Object: spectest.Archive(), Now: now, Operator: backups.Operator{PodSettings: state.PodSettings{OperatorImage: "quorate:dev"}},
 		Cluster: &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}},
 	}
 	seen.Object.UID, seen.Object.Spec.Snapshots = "archive", nil

@@ -45,7 +45,7 @@ func backupJob(seen *backups.Backup) *batchv1.Job {
 	if seen.Settings != nil {
 		cluster = seen.Settings.In(cluster)
 	}
-	job := jobs.BackupJob(seen.Operator.ForPods(cluster), seen.Archive, seen.Object)
+	job := jobs.BackupJob(cluster, seen.Operator.PodSettings, seen.Archive, seen.Object)
 	job.Name = seen.JobName()
 	if seen.Volume.AttachesOnce {
 		jobs.RequireBackupNode(&job.Spec.Template.Spec)

@@ -42,7 +42,7 @@ func TestClearJobs_NoneBlocksTheNext(t *testing.T) {
 			t.Parallel()
 			c, a := statetest.Formed(1).Build(), spectest.Archive()
 			a.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "@daily"}
-			job := jobs.RunNow(a, jobs.ArchiveKeeper(c, a, nil), "run")
+			job := jobs.RunNow(a, jobs.ArchiveKeeper(c.Object, c.PodSettings, a, nil), "run")
 			if job.UID = "job"; tt.edited {
 				a.Spec.ServiceAccountName = new("corrected")
 			}
@@ -54,7 +54,7 @@ func TestClearJobs_NoneBlocksTheNext(t *testing.T) {
 			}}}
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mesh", State: tt.sidecar}, {Name: jobs.ArchiveContainer, State: tt.own}}
 			seen := &backups.Archive{Object: a, Jobs: []backups.Job{backups.JobOf(job, []corev1.Pod{pod})}}
-			if got := describe(clearJobs(seen, jobs.ArchiveKeeper(c, a, nil))); !slices.Equal(tt.want, got) {
+			if got := describe(clearJobs(seen, jobs.ArchiveKeeper(c.Object, c.PodSettings, a, nil))); !slices.Equal(tt.want, got) {
 				t.Errorf("changes (-want +got):\n%s", cmp.Diff(tt.want, got))
 			}
 		})

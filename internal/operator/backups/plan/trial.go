@@ -48,7 +48,7 @@ func (d *Archive) planTrial(seen *backups.Archive, working, wanted backups.Setti
 }
 
 func trialPod(seen *backups.Archive, settings backups.Settings) *corev1.Pod {
-	return jobs.ArchiveTrial(seen.Operator.ForPods(settings.In(seen.Cluster)), seen.Object)
+	return jobs.ArchiveTrial(settings.In(seen.Cluster), seen.Operator.PodSettings, seen.Object)
 }
 
 // trialProblem says why a trial Pod has failed or does not start; nil if nothing is wrong.

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -54,12 +55,11 @@ func (v archiveView) restoreRefusal() *reasons.Problem {
 	}
 	backup := state.DataSource{Size: v.Report.Size, Archive: &v1alpha1.ArchiveLocation{}}
 	if v.Cluster.Spec.Version == nil { // otherwise the members get that release, and the restore test with them
-		backup.Minor = state.Minor(ptr.Deref(v.Cluster.Status.Version, ""))
+		backup.Minor = releases.Minor(ptr.Deref(v.Cluster.Status.Version, ""))
 	}
 	manifest := &v1alpha1.EtcdCluster{ObjectMeta: v.Cluster.ObjectMeta, Spec: v.Cluster.Spec}
-	repository := v.Operator.EtcdRepository
-	version := cmp.Or(v.Operator.DefaultVersion, member.DefaultVersion(v.Cluster, repository))
-	recreated := &state.Cluster{Object: manifest, DefaultVersion: version, ImageRepository: repository}
+	version := cmp.Or(v.Operator.DefaultVersion, member.DefaultVersion(v.Cluster, v.Operator.ImageRepository))
+	recreated := &state.Cluster{Object: manifest, DefaultVersion: version, PodSettings: v.Operator.PodSettings}
 	why, do := quorumloss.Obstacle(recreated, &backup)
 	if why == "" {
 		return nil

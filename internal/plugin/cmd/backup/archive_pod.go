@@ -64,11 +64,11 @@ func listPod(ctx context.Context, p *cli.Plugin, a wantedArchive, image string, 
 	if err != nil {
 		return nil, err
 	}
-	observed, err := helperpod.Settings(ctx, p, a.cluster, image)
+	cluster, operator, err := helperpod.Settings(ctx, p, a.cluster, image)
 	if err != nil {
 		return nil, err
 	}
-	pod := jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...)
+	pod := jobs.ArchiveList(cluster, operator, "quorate-archive-list-"+rand.String(5), at, flags...)
 	diagnosis.New(p.Source.Client).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	if deadline, has := ctx.Deadline(); has {
 		*pod.Spec.ActiveDeadlineSeconds = max(*pod.Spec.ActiveDeadlineSeconds, int64(time.Until(deadline).Seconds()))

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
@@ -23,7 +24,7 @@ func imageRefused(c *state.Cluster, m state.Member, version string) bool {
 // survivesNewPod reports whether the member can reach the version through a new Pod. An ephemeral member is relocated
 // for that, and a new member always joins with the cluster's current minor version.
 func survivesNewPod(c *state.Cluster, m state.Member, version string) bool {
-	return !c.Ephemeral() || state.Minor(version) == state.Minor(m.Pod.Version)
+	return !c.Ephemeral() || releases.Minor(version) == releases.Minor(m.Pod.Version)
 }
 
 // LaunchInNewPod is how the member would start in a new Pod with this version, or with its own if that is empty. It is

@@ -113,7 +113,7 @@ func enablingTLSNeed(c *state.Cluster, m state.Member) Need {
 // peerURLNeed changes the peer URL of a member to https. An ephemeral member is replaced by one that joins with https.
 func peerURLNeed(c *state.Cluster, m state.Member) Need {
 	// Invariant: no peer URL is changed to https while a member runs without the certificates to dial it.
-	if !state.PlainURL(m.PeerURL) || !c.AllHaveCertificates() {
+	if !metadata.PlainURL(m.PeerURL) || !c.AllHaveCertificates() {
 		return Need{}
 	}
 	return Need{

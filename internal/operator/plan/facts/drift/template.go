@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
@@ -20,13 +21,13 @@ func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) 
 	switch {
 	case !m.Pod.Running && !m.Probe.Answered:
 		return versions.ForStoppedMember(c, m), nil
-	case state.Minor(wanted) == state.Minor(has):
+	case releases.Minor(wanted) == releases.Minor(has):
 		return versions.RevertForSnapshots(c, wanted)
 	case restores.Pending(c): // the wanted minor is for the restored cluster
 		return has, nil
 	}
 	refused := versions.UpgradeRefusal(c)
-	if state.Older(wanted, has) {
+	if releases.Older(wanted, has) {
 		refused = versions.RevertRefusal(c, has)
 	}
 	if refused == nil && c.Ephemeral() && !launch.SameFlags(c, m, wanted) {
@@ -43,7 +44,7 @@ func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) 
 // an earlier operator release gave it different flags. An ephemeral member is relocated first, whether or not the
 // version change is allowed right now, because none is during a relocation.
 func behindOperator(c *state.Cluster, m state.Member) bool {
-	return c.Ephemeral() && state.Minor(c.Version()) != state.Minor(m.Pod.Version) &&
+	return c.Ephemeral() && releases.Minor(c.Version()) != releases.Minor(m.Pod.Version) &&
 		launch.SameFlags(c, m, c.Version()) && !launch.HasFlagsOf(c, m, m.Pod.Version)
 }
 
@@ -63,9 +64,9 @@ func templateChange(m state.Member, version string, d state.Difference) (activit
 
 func versionActivity(from, to string) string {
 	switch {
-	case state.Minor(from) == state.Minor(to):
+	case releases.Minor(from) == releases.Minor(to):
 		return v1alpha1.ReasonRollingOut
-	case state.Older(from, to):
+	case releases.Older(from, to):
 		return v1alpha1.ReasonUpgrading
 	default:
 		return v1alpha1.ReasonDowngrading

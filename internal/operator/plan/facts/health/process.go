@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -31,7 +32,7 @@ func NeverRan(c *state.Cluster, m state.Member) bool {
 		return p.VolumeWasNew && !p.Running && !p.Finished && p.Restarts == 0 && p.LastExit == nil &&
 			(p.Node == "" || imageMissing(p.Waiting))
 	case m.Volume != nil:
-		return c.Latch != nil && state.Minor(m.Volume.Version) != state.Minor(c.Latch.Version)
+		return c.Latch != nil && releases.Minor(m.Volume.Version) != releases.Minor(c.Latch.Version)
 	default:
 		return !m.Launched // a launched one may have a Pod and PVC that the cache lacks, or have lost them
 	}

@@ -3,6 +3,7 @@ package launch
 import (
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -32,5 +33,5 @@ func SameFlags(c *state.Cluster, m state.Member, version string) bool {
 // CanPatchStopped reports whether a Pod that is not running can get a new image in place: one of the same minor
 // version, or one that takes the same flags. Other edits reach the member later.
 func CanPatchStopped(c *state.Cluster, m state.Member, d state.Difference, version string) bool {
-	return d.Image && (state.Minor(version) == state.Minor(m.Pod.Version) || SameFlags(c, m, version))
+	return d.Image && (releases.Minor(version) == releases.Minor(m.Pod.Version) || SameFlags(c, m, version))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/etcdid"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -64,7 +65,7 @@ func SetSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 // isBootstrapMember reports whether the member is one of those that the bootstrap started, not one that joined later.
 func isBootstrapMember(c *state.Cluster, m state.Member) bool {
 	return c.Latch.Token != "" &&
-		state.BootstrapMemberID(records.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
+		etcdid.BootstrapMemberID(records.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
 }
 
 // skipsInitialCheck reports whether the member starts without etcd's initial corruption check, and whether the operator

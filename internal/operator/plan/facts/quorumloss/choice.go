@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -51,16 +52,16 @@ func severalHistories(found []candidate) bool {
 
 // crossCheck records what the other sources of the same history say about each one.
 func crossCheck(found []candidate) {
-	histories := map[uint64]map[string]state.DataReport{}
+	histories := map[uint64]map[string]podresult.DataReport{}
 	for _, f := range found {
 		if histories[f.ClusterID] == nil {
-			histories[f.ClusterID] = map[string]state.DataReport{}
+			histories[f.ClusterID] = map[string]podresult.DataReport{}
 		}
 		histories[f.ClusterID][f.Name] = f.report
 	}
-	checks := map[string]state.DataCheck{}
+	checks := map[string]podresult.DataCheck{}
 	for _, reports := range histories {
-		maps.Copy(checks, state.CrossCheck(reports))
+		maps.Copy(checks, podresult.CrossCheck(reports))
 	}
 	for i := range found {
 		f := &found[i]
@@ -118,12 +119,12 @@ func compareStanding(c *state.Cluster, a, b candidate) int {
 }
 
 // compareLogs is raft's own order of logs. It is positive if a is newer.
-func compareLogs(a, b state.DataReport) int {
+func compareLogs(a, b podresult.DataReport) int {
 	return cmp.Or(cmp.Compare(a.LastTerm, b.LastTerm), cmp.Compare(a.LastIndex, b.LastIndex))
 }
 
 // isVoterInOwnLog reports whether the member votes at the end of its own log: else it is a learner, or was removed.
-func isVoterInOwnLog(r state.DataReport) bool { return slices.Contains(r.Voters, r.MemberID) }
+func isVoterInOwnLog(r podresult.DataReport) bool { return slices.Contains(r.Voters, r.MemberID) }
 
 // proposedSource is the name of the best source; empty if the user must choose.
 // Invariant: no source is proposed that a witness speaks against, that may be of the wrong cluster, or that

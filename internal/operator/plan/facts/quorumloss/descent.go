@@ -3,13 +3,14 @@ package quorumloss
 import (
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // successor is the cluster that has replaced another.
 type successor struct {
-	state.Descent
+	podresult.Descent
 	id uint64
 }
 
@@ -30,7 +31,7 @@ func successorsOf(c *state.Cluster, found []candidate) map[uint64]successor {
 		if r.Finished || r.Switched(c.Latch) {
 			source := r.Loss.ChosenSource()
 			continued := !r.FetchesData() && source != nil && source.ClusterID == replaced
-			d := state.Descent{At: all[replaced].At, Recovered: continued}
+			d := podresult.Descent{At: all[replaced].At, Recovered: continued}
 			all[replaced] = successor{d, records.ReseededLatch(c.Object, *r).ClusterID}
 		}
 	}
@@ -62,7 +63,7 @@ func traceDescent(c *state.Cluster, found []candidate) {
 	}
 }
 
-func describeEnd(d state.Descent) string {
+func describeEnd(d podresult.Descent) string {
 	kind := "rollback"
 	if d.Recovered {
 		kind = "recovery"

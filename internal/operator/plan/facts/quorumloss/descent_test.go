@@ -4,24 +4,25 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
 func TestProposedSource_FollowsDescent(t *testing.T) {
 	const first, second, current = 1, 2, 3
-	good := func(name string, cluster uint64, revision int64, d state.Descent) candidate {
-		r := state.DataReport{Descent: d}
+	good := func(name string, cluster uint64, revision int64, d podresult.Descent) candidate {
+		r := podresult.DataReport{Descent: d}
 		r.Revision = revision
 		return newCandidate(name, cluster, r)
 	}
 	// A source without data of the cluster can still show where that came from.
-	trace := func(name string, cluster uint64, d state.Descent) candidate {
-		return newCandidate(name, cluster, state.DataReport{Empty: true, Descent: d})
+	trace := func(name string, cluster uint64, d podresult.Descent) candidate {
+		return newCandidate(name, cluster, podresult.DataReport{Empty: true, Descent: d})
 	}
-	recovered := func(from uint64) state.Descent { return state.Descent{Replaces: from, Recovered: true} }
-	rolledBack := func(from uint64) state.Descent { return state.Descent{Replaces: from} }
-	old := good("old", first, 900, state.Descent{})
+	recovered := func(from uint64) podresult.Descent { return podresult.Descent{Replaces: from, Recovered: true} }
+	rolledBack := func(from uint64) podresult.Descent { return podresult.Descent{Replaces: from} }
+	old := good("old", first, 900, podresult.Descent{})
 	for name, row := range map[string]struct {
 		sources []candidate
 		// recreated means that the cluster has not formed, as after its namespace was deleted.
@@ -29,7 +30,7 @@ func TestProposedSource_FollowsDescent(t *testing.T) {
 		want      string
 	}{
 		"descent beats revisions":        {sources: []candidate{old, good("new", second, 5, rolledBack(first))}, recreated: true, want: "new"},
-		"two unrelated clusters":         {sources: []candidate{old, good("new", second, 5, state.Descent{})}, recreated: true},
+		"two unrelated clusters":         {sources: []candidate{old, good("new", second, 5, podresult.Descent{})}, recreated: true},
 		"another cluster":                {sources: []candidate{old}},
 		"data that a recovery continued": {sources: []candidate{old, trace("a", current, recovered(first))}, want: "old"},
 		"data that a rollback discarded": {sources: []candidate{old, trace("a", current, rolledBack(first))}},

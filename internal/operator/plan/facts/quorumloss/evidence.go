@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -19,7 +20,7 @@ import (
 
 // judgeSources compares what is left with the voters that the newest log names. If that is no majority, it weighs all
 // sources.
-func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, reports map[uint64]state.DataReport) {
+func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, reports map[uint64]podresult.DataReport) {
 	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID}
 	var found []candidate
 	for _, m := range left {
@@ -57,7 +58,7 @@ func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, report
 // newestMembership returns the voters of the newest usable log, or else those of the latch, and all known names.
 func newestMembership(c *state.Cluster, found []candidate) (voters []uint64, names map[uint64]string) {
 	voters, names = c.Latch.Launched, memberNames(c)
-	var newest *state.DataReport
+	var newest *podresult.DataReport
 	for _, f := range found {
 		if r := f.report; r.IsUsable() && len(r.Voters) > 0 {
 			maps.Copy(names, r.Names)
@@ -120,7 +121,7 @@ func UninspectedLoss(c *state.Cluster) state.QuorumLoss {
 			voters = append(voters, m.ID)
 		}
 		if m.Volume != nil && health.WhyDataLost(c, m) == "" {
-			loss.Survivors = append(loss.Survivors, newSurvivor(c, m, state.DataReport{}))
+			loss.Survivors = append(loss.Survivors, newSurvivor(c, m, podresult.DataReport{}))
 		}
 	}
 	loss.Missing = missingVoters(c, loss, voters, memberNames(c), nil)
@@ -129,7 +130,7 @@ func UninspectedLoss(c *state.Cluster) state.QuorumLoss {
 }
 
 // unusableData says why an inspection found that the cluster cannot continue from a volume.
-func unusableData(m state.Member, r state.DataReport) string {
+func unusableData(m state.Member, r podresult.DataReport) string {
 	if r.Empty {
 		return "its PVC " + m.Volume.Name + " holds no data"
 	}
@@ -139,7 +140,7 @@ func unusableData(m state.Member, r state.DataReport) string {
 // missingVoters are the voters that did not survive.
 func missingVoters(
 	c *state.Cluster, loss state.QuorumLoss, voters []uint64, names map[uint64]string,
-	reports map[uint64]state.DataReport,
+	reports map[uint64]podresult.DataReport,
 ) []state.Missing {
 	var list []state.Missing
 	for _, id := range voters {
@@ -160,7 +161,7 @@ func missingVoters(
 	return list
 }
 
-func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]state.DataReport) state.Missing {
+func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]podresult.DataReport) state.Missing {
 	entry := state.Missing{MemberID: id, Name: cmp.Or(name, metadata.FormatID(id))}
 	r, inspected := reports[id]
 	if m := c.MemberByID(id); m != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -33,7 +34,7 @@ func Examine(c *state.Cluster) Examination {
 	if len(c.Leftovers.Foreign) > 0 {
 		return e // one of them may hold data; the rule about ownership names them
 	}
-	reports := map[uint64]state.DataReport{}
+	reports := map[uint64]podresult.DataReport{}
 	for _, m := range left {
 		if r, found := e.reportOf(c, m); found {
 			reports[m.ID] = r
@@ -148,21 +149,21 @@ func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
 }
 
 // reportOf returns the inspection report for the member's volume. If there is no valid one, it requests an inspection.
-func (e *Examination) reportOf(c *state.Cluster, m state.Member) (state.DataReport, bool) {
+func (e *Examination) reportOf(c *state.Cluster, m state.Member) (podresult.DataReport, bool) {
 	if c.Ephemeral() {
 		e.askForPod(c, m)
-		return state.DataReport{}, false
+		return podresult.DataReport{}, false
 	}
 	if VolumeBeingFilled(m) {
 		e.addDoubt("a tool may still be copying files to PVC %s (%s)", m.Volume.Name,
 			state.Truncate(m.Pod.Waiting, state.MaxQuoted))
-		return state.DataReport{}, false
+		return podresult.DataReport{}, false
 	}
 	target := VolumeTarget(c, m.Name, *m.Volume, InspectionNode(c, m))
 	target.patient = true
 	switch p, i := m.Pod, inspectionOf(c, target.pod); {
 	case m.Volume.NeverBound(): // no Pod could mount it
-		return state.DataReport{Empty: true}, true
+		return podresult.DataReport{Empty: true}, true
 	case i != nil:
 		target.outdated = target.outdated || ranAfterInspection(m, *i)
 		return e.readSource(c, target)
@@ -175,7 +176,7 @@ func (e *Examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 	case p == nil || !e.mayServeSoon(c, *p):
 		return e.readSource(c, target)
 	}
-	return state.DataReport{}, false
+	return podresult.DataReport{}, false
 }
 
 // askForPod reports on an ephemeral member, whose Pod only an administrator may delete.

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -112,13 +113,13 @@ func inspectionOf(c *state.Cluster, pod string) *state.Inspection {
 }
 
 // readSource returns the report on a source. If there is no valid one, it requests an inspection and adds a doubt.
-func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (state.DataReport, bool) {
+func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (podresult.DataReport, bool) {
 	var progress string
 	switch i := inspectionOf(c, t.pod); {
 	case i == nil && c.OperatorImage == "":
 		e.addDoubtWithAdvice(reasons.SetImageFlag,
 			"%s cannot be inspected because the operator does not know its own image", t.what)
-		return state.DataReport{}, false
+		return podresult.DataReport{}, false
 	case i == nil:
 		e.ToInspect, progress = append(e.ToInspect, t.step), "will be inspected"
 	case t.outdated || e.MustRepeat(c, *i, t.Spec):
@@ -126,24 +127,24 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (state.Da
 	case i.Report != nil && !i.Terminating:
 		return *i.Report, true
 	case !t.patient && e.whyStalled(c, *i) != "":
-		return state.DataReport{Unknown: e.whyStalled(c, *i)}, true
+		return podresult.DataReport{Unknown: e.whyStalled(c, *i)}, true
 	case i.Evicted:
 		e.addDoubtWithAdvice(reasons.RaiseEphemeralStorage, "%s cannot be inspected (%s)", t.what,
 			state.Truncate(i.Waiting, state.MaxQuoted))
-		return state.DataReport{}, false
+		return podresult.DataReport{}, false
 	default:
 		waiting := state.Truncate(i.Waiting, state.MaxQuoted)
 		progress = "is being inspected (" + cmp.Or(waiting, "Pod "+i.Pod+" is running") + ")"
 	}
 	if why := shownUnknown(c, t.source); why != "" { // a retry does not take the plan away from the user
-		return state.DataReport{Unknown: why}, true
+		return podresult.DataReport{Unknown: why}, true
 	}
 	if p := t.fullNode; p != nil {
 		e.Doubts = append(e.Doubts, p.ShownAs(v1alpha1.ReasonQuorumLost, p.Sentences()...))
 	} else {
 		e.addDoubt("%s %s", t.what, progress)
 	}
-	return state.DataReport{}, false
+	return podresult.DataReport{}, false
 }
 
 // MustRepeat reports whether an inspection is replaced now: an earlier release made it, it found nothing usable and its

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
@@ -18,7 +19,7 @@ func Obstacle(c *state.Cluster, s *state.DataSource) (why string, do reasons.Act
 	if s == nil || s.Size == 0 {
 		return "", reasons.NoAction
 	}
-	if s.Archive != nil && !state.StartsOn(versions.ForBackup(c, s.Minor), s.Minor) {
+	if s.Archive != nil && !releases.StartsOn(versions.ForBackup(c, s.Minor), s.Minor) {
 		return "needs etcd " + s.Minor, reasons.UseReleaseOfMinor.With(s.Minor)
 	}
 	size := max(sizing.CommonVolumeSize(c), volumes.MaxSize(c))

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -22,7 +23,7 @@ import (
 // candidate is a source together with what its inspection found.
 type candidate struct {
 	state.DataSource
-	report   state.DataReport
+	report   podresult.DataReport
 	verified bool
 	// successors is how many clusters are known to have followed its own.
 	successors int
@@ -30,7 +31,7 @@ type candidate struct {
 	began time.Time
 }
 
-func newCandidate(name string, cluster uint64, r state.DataReport) candidate {
+func newCandidate(name string, cluster uint64, r podresult.DataReport) candidate {
 	s := state.DataSource{
 		Name: name, ClusterID: cluster,
 		Reason: state.Truncate(state.StripVarying(cmp.Or(r.Unknown, r.Problem, r.Incomplete)), state.MaxMessage),
@@ -50,16 +51,16 @@ func newCandidate(name string, cluster uint64, r state.DataReport) candidate {
 }
 
 func unknownCandidate(name, why string) candidate {
-	return newCandidate(name, 0, state.DataReport{Unknown: why})
+	return newCandidate(name, 0, podresult.DataReport{Unknown: why})
 }
 
-func volumeCandidate(s state.Survivor, cluster uint64, r state.DataReport) candidate {
+func volumeCandidate(s state.Survivor, cluster uint64, r podresult.DataReport) candidate {
 	found := newCandidate(s.Name, cluster, r)
 	found.Volume = &s
 	return found
 }
 
-func newSurvivor(c *state.Cluster, m state.Member, r state.DataReport) state.Survivor {
+func newSurvivor(c *state.Cluster, m state.Member, r podresult.DataReport) state.Survivor {
 	return state.Survivor{
 		Name: m.Name, MemberID: m.ID, Volume: m.Volume.Name, VolumeUID: m.Volume.UID,
 		PersistentVolume: m.Volume.PersistentVolume,
@@ -99,8 +100,8 @@ func (e *Examination) retainedCandidates(c *state.Cluster, lastResort bool) []ca
 	return found
 }
 
-func retainedCandidate(c *state.Cluster, v state.Volume, r state.DataReport) candidate {
-	if v.Version == "" && r.Minor != "" && r.Minor != state.Minor(versions.ForNewCluster(c)) {
+func retainedCandidate(c *state.Cluster, v state.Volume, r podresult.DataReport) candidate {
+	if v.Version == "" && r.Minor != "" && r.Minor != releases.Minor(versions.ForNewCluster(c)) {
 		// The data decides, not the operator's current default.
 		v.Version = releases.Of(r.Minor)
 		anyRelease := member.DefaultVersion(c.Object, c.ImageRepository) == releases.Default // unlike with a mirror

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -27,7 +28,7 @@ func TestRetainedCandidate_KeepsMinorOfItsData(t *testing.T) {
 			c := statetest.Bootstrap(3).Build()
 			c.Object.Spec, c.Latch.Version = row.spec, releases.Etcd37
 			got := ""
-			if found := retainedCandidate(c, state.Volume{Name: "demo-0-a"}, state.DataReport{Minor: row.minor}); found.Volume != nil {
+			if found := retainedCandidate(c, state.Volume{Name: "demo-0-a"}, podresult.DataReport{Minor: row.minor}); found.Volume != nil {
 				got = found.Volume.Version
 			}
 			if got != row.want {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -20,9 +21,9 @@ func TestDescribeOrigin(t *testing.T) {
 			{Name: "demo-2", Volume: &state.Survivor{Volume: "demo-2-1f"}}, {Name: "archive/demo"},
 		}}
 	}
-	copied := &state.SeedPod{Report: &state.SeedReport{Digest: state.DataDigest{Revision: 7}}}
-	restored := &state.SeedPod{Report: &state.SeedReport{State: "STATE"}}
-	blank := &state.SeedPod{Report: &state.SeedReport{Empty: true}}
+	copied := &state.SeedPod{Report: &podresult.SeedReport{Digest: podresult.DataDigest{Revision: 7}}}
+	restored := &state.SeedPod{Report: &podresult.SeedReport{State: "STATE"}}
+	blank := &state.SeedPod{Report: &podresult.SeedReport{Empty: true}}
 	for _, tt := range []struct {
 		reseed *state.Reseed
 		want   string

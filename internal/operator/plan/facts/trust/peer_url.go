@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -13,7 +14,7 @@ import (
 // changes from http to https.
 func NextPeerURL(c *state.Cluster, m state.Member) string {
 	known := append([]string{m.PeerURL}, RecordedPeerURLs(m)...)
-	if i := slices.IndexFunc(known, state.SecureURL); i >= 0 {
+	if i := slices.IndexFunc(known, metadata.SecureURL); i >= 0 {
 		return known[i]
 	}
 	return cmp.Or(cmp.Or(known...), records.BootstrapPeerURL(c.Object, c.Latch, m.Slot))
@@ -35,10 +36,10 @@ func RecordedPeerURLs(m state.Member) []string {
 // connected, because it dials its peers itself (etcd rafthttp/peer.go, pick), but two such members could not reach each
 // other.
 func AwaitsTLSRestart(m state.Member) bool {
-	return state.SecureURL(m.PeerURL) && m.Pod != nil && state.PlainURL(m.Pod.PeerURL)
+	return metadata.SecureURL(m.PeerURL) && m.Pod != nil && metadata.PlainURL(m.Pod.PeerURL)
 }
 
 // PeerURLUnrecorded reports whether the member would listen on http if it were started without etcd's member list.
 func PeerURLUnrecorded(m state.Member) bool {
-	return state.SecureURL(m.PeerURL) && m.Volume != nil && state.PlainURL(m.Volume.PeerURL)
+	return metadata.SecureURL(m.PeerURL) && m.Volume != nil && metadata.PlainURL(m.Volume.PeerURL)
 }

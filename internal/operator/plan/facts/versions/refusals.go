@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 )
@@ -38,7 +39,7 @@ func RevertForSnapshots(c *state.Cluster, wanted string) (string, *reasons.Probl
 		return wanted, nil
 	}
 	back := LowestRunning(c)
-	if state.Minor(back) != SnapshotMinor {
+	if releases.Minor(back) != SnapshotMinor {
 		back = wanted
 	}
 	return back, postponement("the upgrade to %s is waiting for %s to save a snapshot, which requires all members to "+
@@ -59,7 +60,7 @@ func UpgradeRefusal(c *state.Cluster) *reasons.Problem {
 	case clusterVersionLags(c):
 		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd's cluster version %s to catch up "+
 			"with its members", wanted, current)
-	case NextMinor(current+".0") != state.Minor(wanted) && current != state.Minor(wanted):
+	case NextMinor(current+".0") != releases.Minor(wanted) && current != releases.Minor(wanted):
 		return Refusal(wanted, fmt.Sprintf("the cluster is at etcd %s, and minor versions cannot be skipped", current),
 			reasons.UpgradeToMinorFirst.With(NextMinor(current+".0")))
 	case missingMinPatch(wanted) != "":
@@ -85,7 +86,7 @@ func UpgradeRefusal(c *state.Cluster) *reasons.Problem {
 // them.
 func clusterVersionLags(c *state.Cluster) bool {
 	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return !state.Older(c.Etcd.ClusterVersion, state.Minor(OfMember(m)))
+		return !releases.Older(c.Etcd.ClusterVersion, releases.Minor(OfMember(m)))
 	})
 }
 
@@ -123,15 +124,15 @@ func RevertRefusal(c *state.Cluster, has string) *reasons.Problem {
 	switch {
 	case current == "":
 		return waits("for etcd to report its cluster version")
-	case NextMinor(wanted) != state.Minor(has):
+	case NextMinor(wanted) != releases.Minor(has):
 		return skipRefusal(wanted, has)
-	case current != state.Minor(wanted) && c.DowngradeTarget() == "" && DowngradeRefusal(c) != nil:
+	case current != releases.Minor(wanted) && c.DowngradeTarget() == "" && DowngradeRefusal(c) != nil:
 		return DowngradeRefusal(c)
-	case current != state.Minor(wanted):
+	case current != releases.Minor(wanted):
 		return waits("for etcd to lower its cluster version from %s", current)
 	case !downgradeBegun(c):
-		return waits("for etcd's cluster version to catch up with its members at %s", state.Minor(has))
-	case state.Older(wanted, SnapshotMinor) && LogsSaved(c):
+		return waits("for etcd's cluster version to catch up with its members at %s", releases.Minor(has))
+	case releases.Older(wanted, SnapshotMinor) && LogsSaved(c):
 		return waits("for the record of saved snapshots to be cleared")
 	case unconvertedMembers(c) != "":
 		return waits("for the data of %s to be converted", unconvertedMembers(c))
@@ -154,10 +155,10 @@ func DowngradeRefusal(c *state.Cluster) *reasons.Problem {
 	}
 	why := WhyMinorMustWait(c)
 	for _, m := range c.Members {
-		if has := OfMember(m); state.Older(NextMinor(wanted)+".999999", has) { // an upgrade was interrupted
+		if has := OfMember(m); releases.Older(NextMinor(wanted)+".999999", has) { // an upgrade was interrupted
 			return skipRefusal(wanted, has)
 		}
-		if why == "" && state.Minor(OfMember(m)) != c.Etcd.ClusterVersion {
+		if why == "" && releases.Minor(OfMember(m)) != c.Etcd.ClusterVersion {
 			why = fmt.Sprintf("%s runs etcd %s, but the cluster version is %s", m.Name,
 				OfMember(m), c.Etcd.ClusterVersion)
 		}
@@ -172,7 +173,7 @@ func DowngradeRefusal(c *state.Cluster) *reasons.Problem {
 func unconvertedMembers(c *state.Cluster) string {
 	var names []string
 	for _, m := range c.Members {
-		if m.Probe.Answered && state.Older(state.Minor(c.Version())+".999999", m.Probe.StorageVersion) {
+		if m.Probe.Answered && releases.Older(releases.Minor(c.Version())+".999999", m.Probe.StorageVersion) {
 			names = append(names, m.Name)
 		}
 	}
@@ -181,7 +182,7 @@ func unconvertedMembers(c *state.Cluster) string {
 
 // downgradeBegun reports whether a member has the wanted minor already, or that etcd is enabled to go there.
 func downgradeBegun(c *state.Cluster) bool {
-	return c.DowngradeTarget() == state.Minor(c.Version()) || slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return state.Minor(OfMember(m)) == state.Minor(c.Version())
+	return c.DowngradeTarget() == releases.Minor(c.Version()) || slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return releases.Minor(OfMember(m)) == releases.Minor(c.Version())
 	})
 }

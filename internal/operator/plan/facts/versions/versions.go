@@ -24,10 +24,10 @@ func ForStoppedMember(c *state.Cluster, m state.Member) string {
 	if last == "" {
 		last = LowestRunning(c)
 	}
-	if last == "" || state.Minor(last) == state.Minor(wanted) || mayRevertTo(c, last) {
+	if last == "" || releases.Minor(last) == releases.Minor(wanted) || mayRevertTo(c, last) {
 		return wanted
 	}
-	if settled := c.Latch.Version; state.Minor(settled) == state.Minor(last) {
+	if settled := c.Latch.Version; releases.Minor(settled) == releases.Minor(last) {
 		return settled
 	}
 	return last
@@ -41,7 +41,7 @@ func ForStoppedMember(c *state.Cluster, m state.Member) string {
 // ForBootstrap is what members start with until a quorum was seen.
 func ForBootstrap(c *state.Cluster) string {
 	wanted, ran := ForNewCluster(c), versionThatRan(c)
-	if ran == "" || state.Minor(ran) == state.Minor(wanted) {
+	if ran == "" || releases.Minor(ran) == releases.Minor(wanted) {
 		return wanted
 	}
 	return ran
@@ -56,7 +56,7 @@ func ForNewCluster(c *state.Cluster) string {
 // decide if its version is unknown or unsupported, or lacks a flag that the spec sets.
 func ForBackup(c *state.Cluster, minor string) string {
 	usual, release := ForNewCluster(c), releases.Of(minor)
-	if !member.VersionFollowsData(c) || minor == state.Minor(usual) || len(member.Validate(c.Object, release)) > 0 {
+	if !member.VersionFollowsData(c) || minor == releases.Minor(usual) || len(member.Validate(c.Object, release)) > 0 {
 		return usual
 	}
 	return release
@@ -73,7 +73,7 @@ func versionThatRan(c *state.Cluster) string {
 		if v == "" && c.Latch != nil {
 			v = c.Latch.Version
 		}
-		if !health.NeverRan(c, m) && (latest == "" || state.Older(latest, v)) {
+		if !health.NeverRan(c, m) && (latest == "" || releases.Older(latest, v)) {
 			latest = v
 		}
 	}
@@ -86,14 +86,14 @@ func versionThatRan(c *state.Cluster) string {
 // (server/etcdserver/version/downgrade.go, MustDetectDowngrade). When going one up, a downgrade is being reverted, and
 // etcd can read what the lower version wrote.
 func mayRevertTo(c *state.Cluster, last string) bool {
-	wanted, known := state.Minor(c.Version()), c.Etcd.ClusterVersion
+	wanted, known := releases.Minor(c.Version()), c.Etcd.ClusterVersion
 	switch {
-	case state.Minor(c.Latch.Version) != wanted:
+	case releases.Minor(c.Latch.Version) != wanted:
 		return false
 	case NextMinor(last) == wanted:
 		return MemberWithOldLog(c) == ""
 	default:
-		return NextMinor(c.Version()) == state.Minor(last) && (known == wanted || known == "")
+		return NextMinor(c.Version()) == releases.Minor(last) && (known == wanted || known == "")
 	}
 }
 
@@ -111,12 +111,12 @@ const (
 // MemberWithOldLog names a member whose log the wanted version may not be able to read; empty when there is none.
 func MemberWithOldLog(c *state.Cluster) string {
 	// Ask for the whole minor version, because any of its patch releases can follow without another check.
-	affected := releases.UnreadableOldLog.Affects(state.Minor(c.Version()))
-	if !affected || (c.Latch.LogSince != "" && !state.Older(c.Latch.LogSince, SnapshotMinor)) {
+	affected := releases.UnreadableOldLog.Affects(releases.Minor(c.Version()))
+	if !affected || (c.Latch.LogSince != "" && !releases.Older(c.Latch.LogSince, SnapshotMinor)) {
 		return ""
 	}
 	for _, m := range c.Members {
-		if !slices.Contains(c.Latch.Snapshots, m.ID) && state.Older(OfMember(m), strictMinor) {
+		if !slices.Contains(c.Latch.Snapshots, m.ID) && releases.Older(OfMember(m), strictMinor) {
 			return m.Name
 		}
 	}
@@ -150,7 +150,7 @@ func OfMember(m state.Member) string {
 func LowestRunning(c *state.Cluster) string {
 	lowest := ""
 	for _, m := range c.Members {
-		if v := OfMember(m); v != "" && (lowest == "" || state.Older(v, lowest)) {
+		if v := OfMember(m); v != "" && (lowest == "" || releases.Older(v, lowest)) {
 			lowest = v
 		}
 	}

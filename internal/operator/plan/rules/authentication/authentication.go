@@ -71,7 +71,7 @@ func reportBypass(w *planner.Planner) {
 		return
 	}
 	if cause := bypassIn(c, c.Version()); cause != nil {
-		fixed := releases.Of(state.Minor(c.Version()))
+		fixed := releases.Of(releases.Minor(c.Version()))
 		w.Report(cause.About(c.Version()).Do(reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)))
 		return
 	}

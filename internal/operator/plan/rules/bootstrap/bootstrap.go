@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -194,7 +195,7 @@ func allLackLeader(c *state.Cluster) bool {
 func recordBootstrapVersion(w *planner.Planner) {
 	switch v, recorded := versions.ForBootstrap(w.Cluster), w.Cluster.Latch.Version; {
 	case recorded == v:
-	case state.Minor(recorded) == state.Minor(v):
+	case releases.Minor(recorded) == releases.Minor(v):
 		w.Ensure(steps.RecordVersion{Version: v})
 	default:
 		w.Propose(planner.Creation, steps.SwitchVersion{Version: v}, v1alpha1.ReasonBootstrapping,
@@ -210,5 +211,5 @@ func reportDeferredVersion(w *planner.Planner) {
 	}
 	w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping,
 		"etcd "+wanted+" will be used once the cluster has formed with "+has).
-		Suggest(reasons.TryReleaseIfNotStarting.With(has, state.Minor(has))))
+		Suggest(reasons.TryReleaseIfNotStarting.With(has, releases.Minor(has))))
 }

@@ -70,7 +70,7 @@ func asBootstrapped(c *state.Cluster) *v1alpha1.EtcdCluster {
 func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
 	plainID := records.NewLatchWith(c.Object, o.Generation, o.Token, o.Size, c.Version(), false).ClusterID
 	return metadata.WantsTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return health.OriginOf(m) == o && (slices.ContainsFunc(trust.RecordedPeerURLs(m), state.PlainURL) ||
+		return health.OriginOf(m) == o && (slices.ContainsFunc(trust.RecordedPeerURLs(m), metadata.PlainURL) ||
 			(m.Volume != nil && m.Volume.ClusterID == plainID) || (m.Pod != nil && m.Pod.ClusterID == plainID))
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
@@ -148,7 +149,8 @@ func startingCanary(c *state.Cluster) string {
 // restoresOtherMinor reports whether a restore has not yet tried another minor version, which its backup may need.
 func restoresOtherMinor(c *state.Cluster) bool {
 	return restores.Pending(c) && c.Latch.Canaries.Failure == nil && templates.SpecValid(c) &&
-		templates.OtherCanary(c, state.Member{}) == "" && state.Minor(c.Version()) != state.Minor(versions.ForNewCluster(c))
+		templates.OtherCanary(c, state.Member{}) == "" &&
+		releases.Minor(c.Version()) != releases.Minor(versions.ForNewCluster(c))
 }
 
 func setCanaries(w *planner.Planner, members []string, rescued bool) {

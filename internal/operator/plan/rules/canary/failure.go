@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
@@ -85,7 +86,7 @@ func cannotGoBack(c *state.Cluster, m state.Member) bool {
 	proven := member.AsProven(c)
 	had, has := memoryLimitOf(proven), memoryLimitOf(c)
 	return (m.Pod.LastExit.OOMKilled && c.Latch.Canaries.Rescued && had > 0 && (has == 0 || has > had)) ||
-		(c.VoterCount() == 1 && !m.Learner && versions.NextMinor(proven.Version()) == state.Minor(m.Pod.Version))
+		(c.VoterCount() == 1 && !m.Learner && versions.NextMinor(proven.Version()) == releases.Minor(m.Pod.Version))
 }
 
 func memoryLimitOf(c *state.Cluster) int64 {

@@ -207,7 +207,7 @@ func refreshPods(w *planner.Planner) {
 		if m.Pod.Certificates != revision {
 			w.Ensure(steps.RefreshCertificates{Member: m.Name, PodUID: m.Pod.UID, Revision: revision})
 		}
-		if m.Pod.Ready && !t.ServesCurrent(m) && !state.PlainURL(m.Pod.PeerURL) {
+		if m.Pod.Ready && !t.ServesCurrent(m) && !metadata.PlainURL(m.Pod.PeerURL) {
 			reached = reached || m.Probe.Answered
 			if t.ServesFormer(m) {
 				waiting = append(waiting, m.Name)

@@ -272,7 +272,7 @@ func usesTLS(c *state.Cluster) bool {
 	if c.Latch != nil && metadata.HasTLSScheme(c.Latch.InitialCluster) {
 		return true
 	}
-	secure := func(v state.Volume) bool { return state.SecureURL(v.PeerURL) }
+	secure := func(v state.Volume) bool { return metadata.SecureURL(v.PeerURL) }
 	if c.Latch == nil && slices.ContainsFunc(volumes.Unretired(c.Leftovers.Volumes), secure) {
 		return true
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
@@ -154,7 +155,7 @@ func correctImage(w *planner.Planner, m state.Member, activity string) {
 		return
 	}
 	version, _ := drift.TargetVersion(c, m)
-	if state.Minor(m.Probe.Version) == state.Minor(c.Version()) {
+	if releases.Minor(m.Probe.Version) == releases.Minor(c.Version()) {
 		version = c.Version() // the process still runs this minor version, whatever the Pod records
 	}
 	if launch.CanPatchStopped(c, m, templates.Difference(c, m, version), version) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
@@ -49,7 +50,7 @@ func trialOutdated(c *state.Cluster, r *state.Reseed) bool {
 
 // whyUnfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
 // Invariant: a takeover neither opens a source that has authentication, nor locks out the clients of one that has none.
-func whyUnfit(c *state.Cluster, source state.SourceReport) (why string, do reasons.Action) {
+func whyUnfit(c *state.Cluster, source podresult.SourceReport) (why string, do reasons.Action) {
 	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
 	var hidden []string
 	for _, m := range source.Members {
@@ -202,7 +203,7 @@ func copyOutdated(c *state.Cluster, r *state.Reseed) string {
 	return ""
 }
 
-func changedSinceCopy(source state.TakeoverSource, copied *state.SourceReport) string {
+func changedSinceCopy(source state.TakeoverSource, copied *podresult.SourceReport) string {
 	switch a := source.Answer; {
 	case a != nil && len(a.Alarms) > 0: // before etcd 3.6, NOSPACE lets deletions pass the fence
 		return "the source has raised the alarm " + a.Alarms[0].Type

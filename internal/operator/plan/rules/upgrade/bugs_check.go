@@ -18,7 +18,7 @@ func CheckFixedBugs(c *state.Cluster, report planner.Reporter) {
 	if len(bugs) == 0 {
 		return
 	}
-	fixed := releases.Of(state.Minor(c.Version()))
+	fixed := releases.Of(releases.Minor(c.Version()))
 	edit := reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)
 	if member.PinsImage(c.Object) {
 		edit = reasons.UpgradeWithDigest.With(fixed)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
@@ -31,12 +32,12 @@ func ManageDowngrade(w *planner.Planner) {
 		return
 	}
 	switch enabled := c.DowngradeTarget(); {
-	case enabled != "" && enabled != state.Minor(c.Version()):
+	case enabled != "" && enabled != releases.Minor(c.Version()):
 		cancelDowngrade(w, "it is no longer requested")
 	case enabled != "" && whyJoinNeeded(c) != "":
 		cancelDowngrade(w, whyJoinNeeded(c))
 	case enabled == "" && mayDowngrade(c) && !templates.RolloutHeld(c):
-		w.Propose(planner.Membership, steps.EnableDowngrade{Target: state.Minor(c.Version())}, v1alpha1.ReasonDowngrading,
+		w.Propose(planner.Membership, steps.EnableDowngrade{Target: releases.Minor(c.Version())}, v1alpha1.ReasonDowngrading,
 			"the spec asks for etcd "+c.Version())
 	}
 }
@@ -101,7 +102,7 @@ func forceSnapshots(w *planner.Planner) bool {
 // forgetSnapshots clears the record of saved snapshots if the spec asks for the minor version whose log entries later
 // ones cannot read.
 func forgetSnapshots(w *planner.Planner) {
-	if state.Older(w.Cluster.Version(), versions.SnapshotMinor) && versions.LogsSaved(w.Cluster) {
+	if releases.Older(w.Cluster.Version(), versions.SnapshotMinor) && versions.LogsSaved(w.Cluster) {
 		w.Ensure(steps.RecordSnapshots{})
 	}
 }
@@ -109,7 +110,7 @@ func forgetSnapshots(w *planner.Planner) {
 // allAtClusterVersion reports whether all members have the cluster version's minor.
 func allAtClusterVersion(c *state.Cluster) bool {
 	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return state.Minor(versions.OfMember(m)) != c.Etcd.ClusterVersion
+		return releases.Minor(versions.OfMember(m)) != c.Etcd.ClusterVersion
 	})
 }
 
@@ -118,7 +119,7 @@ func allAtClusterVersion(c *state.Cluster) bool {
 // such as the end of the downgrade, to show at every member.
 func allConverted(c *state.Cluster, minor string) bool {
 	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return !c.Answers(m) || state.Minor(m.Probe.StorageVersion) != minor
+		return !c.Answers(m) || releases.Minor(m.Probe.StorageVersion) != minor
 	})
 }
 

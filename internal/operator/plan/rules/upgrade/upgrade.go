@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/etcdlog"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
@@ -70,10 +71,10 @@ func reportCrashingVersion(w *planner.Planner) {
 		if m.Pod == nil || m.Pod.Running || m.Pod.LastExit == nil || m.Pod.Restarts < health.CrashLoopRestarts {
 			continue
 		}
-		if has := versions.ForStoppedMember(w.Cluster, m); state.Minor(has) != state.Minor(wanted) {
+		if has := versions.ForStoppedMember(w.Cluster, m); releases.Minor(has) != releases.Minor(wanted) {
 			w.Report(reasons.Wait(v1alpha1.ReasonVersionRefused,
 				fmt.Sprintf("%s crashes with etcd %s, and version %s is refused until %s", m.Name, has, wanted, until)).
-				Do(reasons.TryAnotherRelease.With(state.Minor(has))))
+				Do(reasons.TryAnotherRelease.With(releases.Minor(has))))
 			return
 		}
 	}
@@ -105,13 +106,14 @@ func settledVersion(c *state.Cluster) string {
 			return ""
 		case newest == "" || m.Pod.Version == newest:
 			newest = m.Pod.Version
-		case state.Minor(m.Pod.Version) != state.Minor(newest) || state.Minor(newest) == state.Minor(c.Latch.Version):
+		case releases.Minor(m.Pod.Version) != releases.Minor(newest) ||
+			releases.Minor(newest) == releases.Minor(c.Latch.Version):
 			return ""
-		case state.Older(newest, m.Pod.Version):
+		case releases.Older(newest, m.Pod.Version):
 			newest = m.Pod.Version
 		}
 	}
-	if minor := state.Minor(newest); minor != state.Minor(c.Latch.Version) && minor != c.Etcd.ClusterVersion {
+	if minor := releases.Minor(newest); minor != releases.Minor(c.Latch.Version) && minor != c.Etcd.ClusterVersion {
 		return ""
 	}
 	if slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.Pod.Version == c.Version() }) {
@@ -129,7 +131,7 @@ func tooOld(p state.Pod) bool {
 	words, minor := p.LastExit.Message, versions.NextMinor(p.Version)
 	ofAnotherMinor := slices.ContainsFunc(strings.Split(words, "\n"), func(line string) bool {
 		ran := etcdlog.Parse(line).Get("current-server-version")
-		return ran != "" && state.Minor(ran) != state.Minor(p.Version)
+		return ran != "" && releases.Minor(ran) != releases.Minor(p.Version)
 	})
 	return (strings.Contains(words, "invalid downgrade") && !ofAnotherMinor) ||
 		strings.Contains(words, `version "`+minor+`.0" is not supported`) ||
@@ -147,7 +149,7 @@ func correctVersion(w *planner.Planner) {
 			continue
 		}
 		switch later := versions.NextMinor(p.Version); {
-		case later != state.Minor(wanted):
+		case later != releases.Minor(wanted):
 			w.Report(reasons.Wait(v1alpha1.ReasonVersionRefused,
 				fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s", wanted, m.Name, later)).
 				Do(reasons.UseReleaseOfMinor.With(later)))

@@ -1,10 +1,8 @@
-package state
+package podresult
 
 import (
 	"fmt"
 	"time"
-
-	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // DataReport is what an inspection found in a member's data directory or in an archive. It is the Pod's termination
@@ -117,6 +115,3 @@ type SeedReport struct {
 	// Source describes the running etcd that the data was copied from, if any.
 	Source *SourceReport `json:"source,omitempty"`
 }
-
-// ExitRefused is the exit code of a salvage or restore that cannot succeed until an administrator acts.
-const ExitRefused = reasons.ExitRefused

@@ -1,11 +1,11 @@
-package metadata
+package state
 
 import (
 	"maps"
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func TestBackoff_Format(t *testing.T) {
@@ -14,11 +14,11 @@ func TestBackoff_Format(t *testing.T) {
 		"quorate.dev/slow-restart":            "2026-12-28T09:30:00Z uid-1",
 		"quorate.dev/defragmentation-restart": "2026-12-28T09:30:00Z",
 	}
-	for key, want := range map[string]state.Backoff{
-		AnnotationSlowRestart:            {At: at, Count: 1, Target: "uid-1"},
-		AnnotationDefragmentationRestart: {At: at, Count: 1},
+	for key, want := range map[string]Backoff{
+		metadata.AnnotationSlowRestart:            {At: at, Count: 1, Target: "uid-1"},
+		metadata.AnnotationDefragmentationRestart: {At: at, Count: 1},
 	} {
-		if got := BackoffIn(nil, key); got != (state.Backoff{}) {
+		if got := BackoffIn(nil, key); got != (Backoff{}) {
 			t.Errorf("without %s, the record is %v", key, got)
 		}
 		if got := BackoffIn(released, key); got != want {

@@ -1,34 +1,34 @@
-package metadata
+package state
 
 import (
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // countSuffix names the key of a backoff's count. Earlier releases would take a third word for a part of the target.
 const countSuffix = "-count"
 
 // WithBackoff returns annotations, or a ConfigMap's data, with the record under the key. A zero record adds nothing.
-func WithBackoff(values map[string]string, key string, b state.Backoff) map[string]string {
+func WithBackoff(values map[string]string, key string, b Backoff) map[string]string {
 	if b.At.IsZero() {
 		return values
 	}
-	return Merge(values, map[string]string{
+	return metadata.Merge(values, map[string]string{
 		key:               strings.TrimSpace(b.At.UTC().Format(time.RFC3339) + " " + b.Target),
 		key + countSuffix: strconv.Itoa(b.Count),
 	})
 }
 
 // BackoffIn reads such a record. One without a valid time counts as no attempt, and one without a count as the first.
-func BackoffIn(values map[string]string, key string) state.Backoff {
+func BackoffIn(values map[string]string, key string) Backoff {
 	when, target, _ := strings.Cut(values[key], " ")
 	at, err := time.Parse(time.RFC3339, when)
 	if err != nil {
-		return state.Backoff{}
+		return Backoff{}
 	}
 	count, _ := strconv.Atoi(values[key+countSuffix])
-	return state.Backoff{At: at, Count: max(count, 1), Target: target}
+	return Backoff{At: at, Count: max(count, 1), Target: target}
 }

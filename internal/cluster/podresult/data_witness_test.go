@@ -1,19 +1,19 @@
-package state_test
+package podresult_test
 
 import (
 	"testing"
 
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 func TestCrossCheck(t *testing.T) {
 	t.Parallel()
 	type (
-		sources = map[string]state.DataReport
-		option  = func(*state.DataReport)
+		sources = map[string]podresult.DataReport
+		option  = func(*podresult.DataReport)
 	)
-	at := func(revision int64, options ...option) state.DataReport {
-		r := state.DataReport{LastTerm: 2, LastIndex: uint64(revision), Fingerprint: state.Fingerprint{Revision: revision, Hashes: map[int64]uint32{}}}
+	at := func(revision int64, options ...option) podresult.DataReport {
+		r := podresult.DataReport{LastTerm: 2, LastIndex: uint64(revision), Fingerprint: podresult.Fingerprint{Revision: revision, Hashes: map[int64]uint32{}}}
 		for i := range revision {
 			r.Hashes[i+1] = uint32(i)
 		}
@@ -22,21 +22,21 @@ func TestCrossCheck(t *testing.T) {
 		}
 		return r
 	}
-	logged := func(n int64) option { return func(r *state.DataReport) { r.Logged = n } }
-	archive := func(r *state.DataReport) { r.Lineage, r.LastTerm, r.LastIndex = "l", 0, 0 }
-	compacted := func(r *state.DataReport) { r.Hashes = map[int64]uint32{r.Revision: r.Hashes[r.Revision]} }
-	differs := func(r *state.DataReport) {
+	logged := func(n int64) option { return func(r *podresult.DataReport) { r.Logged = n } }
+	archive := func(r *podresult.DataReport) { r.Lineage, r.LastTerm, r.LastIndex = "l", 0, 0 }
+	compacted := func(r *podresult.DataReport) { r.Hashes = map[int64]uint32{r.Revision: r.Hashes[r.Revision]} }
+	differs := func(r *podresult.DataReport) {
 		for i := int64(6); i <= r.Revision; i++ {
 			r.Hashes[i] += 100
 		}
 	}
-	deposed := func(r *state.DataReport) { r.LastTerm, r.Uncommitted = 1, r.Revision-5; differs(r) }
+	deposed := func(r *podresult.DataReport) { r.LastTerm, r.Uncommitted = 1, r.Revision-5; differs(r) }
 	const undecided = ", and nothing shows which is right"
 	for name, tt := range map[string]struct {
 		sources sources
 		a, b    string
 	}{
-		"a damaged source is no witness": {sources{"a": at(9), "b": at(9, func(r *state.DataReport) { r.Problem = "torn" })}, "not checked", "not checked"},
+		"a damaged source is no witness": {sources{"a": at(9), "b": at(9, func(r *podresult.DataReport) { r.Problem = "torn" })}, "not checked", "not checked"},
 		"no common revision":             {sources{"a": at(9, compacted), "b": at(7, logged(6))}, "not checked", "verified against its write-ahead log"},
 		"the log takes over":             {sources{"a": at(9, logged(2)), "b": at(7)}, "verified against b and its write-ahead log", "verified against a"},
 		"the log begins too late":        {sources{"a": at(9, logged(1)), "b": at(6)}, "matches b and its write-ahead log, but revisions 7 to 8 are not checked", "verified against a"},
@@ -47,9 +47,9 @@ func TestCrossCheck(t *testing.T) {
 		"the archive decides":            {sources{"a": at(9, differs), "b": at(8, archive)}, "contradicted by b", "not checked"},
 		"a deposed leader's proposals":   {sources{"a": at(20, deposed, logged(19)), "b": at(8)}, "contradicted by b", "not checked"},
 		"the same against the archive":   {sources{"a": at(20, deposed, logged(19)), "b": at(8, archive)}, "contradicted by b", "not checked"},
-		"old keys with a new index":      {sources{"a": at(4, func(r *state.DataReport) { r.LastIndex = 9 }), "b": at(9, compacted)}, "contradicted by b", "not checked"},
+		"old keys with a new index":      {sources{"a": at(4, func(r *podresult.DataReport) { r.LastIndex = 9 }), "b": at(9, compacted)}, "contradicted by b", "not checked"},
 	} {
-		checks := state.CrossCheck(tt.sources)
+		checks := podresult.CrossCheck(tt.sources)
 		if a, b := checks["a"].String(), checks["b"].String(); a != tt.a || b != tt.b {
 			t.Errorf("%s: a is %q and b is %q, want %q and %q", name, a, b, tt.a, tt.b)
 		}

@@ -1,4 +1,4 @@
-package state
+package releases
 
 import (
 	"strings"

@@ -1,4 +1,4 @@
-package state
+package podresult
 
 import "time"
 
@@ -28,6 +28,20 @@ type SourceReport struct {
 	ClientView
 }
 
+// MemberURLs returns the members' own URLs, as far as they have one. The report may be nil.
+func (s *SourceReport) MemberURLs() []string {
+	if s == nil {
+		return nil
+	}
+	var urls []string
+	for _, m := range s.Members {
+		if m.URL != "" {
+			urls = append(urls, m.URL)
+		}
+	}
+	return urls
+}
+
 // ClientView is what the source's clients may rely on. Zero values are unknown, as in the records of older releases.
 type ClientView struct {
 	// LargestValue is the size in bytes of the largest value with its key, in any revision that the source has kept.
@@ -52,15 +66,3 @@ type SourceMember struct {
 	// URL leads to this member and to no other. It is empty if the member answered at no such URL.
 	URL string `json:"url,omitempty"`
 }
-
-// fenceMark is the upper half of every fence's ID. It distinguishes a fence from the alarm of a removed member.
-const fenceMark = 0xfe9ce000
-
-// FenceID is the member ID of the alarm that fences a source. Its lower half comes from the new cluster's ID, which is
-// derived from the first member's.
-func FenceID(newMemberID uint64) uint64 {
-	return fenceMark<<32 | BootstrapClusterID([]uint64{newMemberID})&(1<<32-1)
-}
-
-// IsFence reports whether an alarm with this member ID is the fence of a takeover.
-func IsFence(id uint64) bool { return id>>32 == fenceMark }

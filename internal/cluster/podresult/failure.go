@@ -1,4 +1,4 @@
-package state
+package podresult
 
 import (
 	"encoding/json"
@@ -6,16 +6,16 @@ import (
 )
 
 const (
-	// agentPrefix separates the agent's error from the log lines before it.
-	agentPrefix = "quorate-archive: "
+	// LogPrefix separates the error of quorate-archive from the log lines before it.
+	LogPrefix = "quorate-archive: "
 	// fallbackMark separates the error from the fallback, which is JSON.
 	fallbackMark = "\nfallback: "
 )
 
-// AgentFailure is the result of a run of quorate-archive that has failed. The agent writes it, and the operator reads
+// Failure is the result of a run of quorate-archive that has failed. The agent writes it, and the operator reads
 // it from the container's termination message. The two may be of different releases, so the text is a stored format.
 // Other results are plain JSON: SeedReport, DataReport, and Made in internal/archive/report.
-type AgentFailure struct {
+type Failure struct {
 	Message string
 	// Fallback is the last state that can be restored, if a restore was refused because it asks for a later one.
 	Fallback *Fallback
@@ -29,10 +29,10 @@ type Fallback struct {
 
 // LogLine is the last line of the agent's log. Unless the agent writes a termination message, the kubelet takes the end
 // of the log for one.
-func (f AgentFailure) LogLine() string { return agentPrefix + f.Message }
+func (f Failure) LogLine() string { return LogPrefix + f.Message }
 
 // TerminationMessage is what a restore writes, because etcd's output is in its log too.
-func (f AgentFailure) TerminationMessage() string {
+func (f Failure) TerminationMessage() string {
 	if f.Fallback == nil {
 		return f.Message
 	}
@@ -43,13 +43,13 @@ func (f AgentFailure) TerminationMessage() string {
 	return f.Message + fallbackMark + string(fallback)
 }
 
-// ParseAgentFailure reads either form. Any other text becomes the message.
-func ParseAgentFailure(text string) AgentFailure {
-	if i := strings.LastIndex(text, agentPrefix); i >= 0 {
-		text = text[i+len(agentPrefix):]
+// ParseFailure reads either form. Any other text becomes the message.
+func ParseFailure(text string) Failure {
+	if i := strings.LastIndex(text, LogPrefix); i >= 0 {
+		text = text[i+len(LogPrefix):]
 	}
 	message, encoded, _ := strings.Cut(text, fallbackMark)
-	f := AgentFailure{Message: strings.TrimSpace(message)}
+	f := Failure{Message: strings.TrimSpace(message)}
 	if json.Unmarshal([]byte(encoded), &f.Fallback) != nil {
 		f.Fallback = nil
 	}
