@@ -3,7 +3,6 @@ package backups
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
 // Failure is an error of the backup program.
@@ -31,28 +29,19 @@ func (f *Failure) isFullVolume() bool { return f != nil && f.Fault == report.Fau
 
 // LastFailure returns the Pod's latest failed exit; nil if there is none.
 func LastFailure(pod *corev1.Pod) *Failure {
-	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
-		if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil || isSidecar(pod, s.Name) ||
-			(reasons.StoppedByReboot(end) && pod.Status.Phase != corev1.PodFailed) {
-			continue
-		}
-		message := podresult.ParseFailure(end.Message).Message
-		if pod.Status.Message != "" && pod.Spec.ActiveDeadlineSeconds == nil { // it explains an eviction
-			message = strings.TrimSpace(pod.Status.Message)
-		}
-		return &Failure{
-			Message: cmp.Or(message, fmt.Sprint("it exited with code ", end.ExitCode)),
-			Fault:   report.Fault(end.ExitCode), At: end.FinishedAt.Time, Pod: pod,
-		}
+	end := podresult.Read(pod)
+	if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil ||
+		(reasons.StoppedByReboot(end.ContainerStateTerminated) && pod.Status.Phase != corev1.PodFailed) {
+		return nil
 	}
-	return nil
-}
-
-// isSidecar reports whether the container was injected to run next to the operator's, whose work it does not decide.
-func isSidecar(pod *corev1.Pod, name string) bool {
-	own := ownState(pod)
-	return name != jobs.ArchiveContainer && (own.Running != nil || own.Terminated != nil)
+	message := podresult.ParseFailure(end.Message).Message
+	if pod.Status.Message != "" && pod.Spec.ActiveDeadlineSeconds == nil { // it explains an eviction
+		message = strings.TrimSpace(pod.Status.Message)
+	}
+	return &Failure{
+		Message: cmp.Or(message, fmt.Sprint("it exited with code ", end.ExitCode)),
+		Fault:   report.Fault(end.ExitCode), At: end.FinishedAt.Time, Pod: pod,
+	}
 }
 
 // Later returns the later of two failures, either of which may be nil.

@@ -1,7 +1,6 @@
 package backups
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -61,7 +61,7 @@ func (j Job) Component() string { return j.Labels[metadata.ComponentLabel] }
 
 // Running reports whether an attempt is in progress.
 func (j Job) Running() bool {
-	return slices.ContainsFunc(j.Pods, func(pod *corev1.Pod) bool { return ownState(pod).Running != nil })
+	return slices.ContainsFunc(j.Pods, func(pod *corev1.Pod) bool { return podresult.State(pod).Running != nil })
 }
 
 // Succeeded reports whether an attempt has.
@@ -84,7 +84,7 @@ func (j Job) HeldOpen() bool {
 func (j Job) HeldFailures() []*corev1.Pod {
 	var held []*corev1.Pod
 	for _, pod := range j.Pods {
-		if ownState(pod).Terminated != nil && !Succeeded(pod) && hasRunningSidecar(pod) {
+		if podresult.State(pod).Terminated != nil && !Succeeded(pod) && hasRunningSidecar(pod) {
 			held = append(held, pod)
 		}
 	}
@@ -100,23 +100,14 @@ func (j Job) LacksPod() bool {
 
 // Succeeded reports whether the operator's container in the Pod has exited without an error.
 func Succeeded(pod *corev1.Pod) bool {
-	end := ownState(pod).Terminated
+	end := podresult.State(pod).Terminated
 	return end != nil && end.ExitCode == 0
 }
 
 // StartedAfter reports whether the operator's container in the Pod has exited, and had started after that time.
 func StartedAfter(pod *corev1.Pod, at time.Time) bool {
-	end := ownState(pod).Terminated
+	end := podresult.State(pod).Terminated
 	return end != nil && end.StartedAt.After(at)
-}
-
-func ownState(pod *corev1.Pod) corev1.ContainerState {
-	for _, s := range pod.Status.ContainerStatuses {
-		if s.Name == jobs.ArchiveContainer {
-			return s.State
-		}
-	}
-	return corev1.ContainerState{}
 }
 
 func hasRunningSidecar(pod *corev1.Pod) bool {
@@ -126,20 +117,17 @@ func hasRunningSidecar(pod *corev1.Pod) bool {
 
 // Outcome returns the result of a snapshot Pod: the copy that it stored or its error, and when it exited.
 func Outcome(pod *corev1.Pod) (made *report.Made, failed string, at time.Time) {
-	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		end := s.State.Terminated
-		if end == nil {
-			continue
-		}
-		var m report.Made
-		if err := json.Unmarshal([]byte(end.Message), &m); err == nil && m.Lineage != "" {
-			return &m, "", end.FinishedAt.Time
-		}
-		if end.ExitCode != 0 {
-			failed, at = end.Message, end.FinishedAt.Time
-		}
+	var m report.Made
+	switch end := podresult.Read(pod); {
+	case end == nil || end.Restarted:
+		return nil, "", time.Time{}
+	case end.Own && end.Decode(&m) == nil && m.Lineage != "": // it may have failed after it stored the copy
+		return &m, "", end.FinishedAt.Time
+	case end.ExitCode != 0:
+		return nil, end.Message, end.FinishedAt.Time
+	default:
+		return nil, "", time.Time{}
 	}
-	return nil, failed, at
 }
 
 // Left reports whether an object was created for the archive of this name but has no owner. Either the owner was

@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/cluster/podresult"
 )
 
 // evicted is the reason with which the kubelet ends a Pod that uses too much disk or memory (pkg/kubelet/eviction).
@@ -61,7 +63,7 @@ func (a *Archive) lastPass() time.Time {
 	times := []time.Time{a.LastProof()}
 	for _, pod := range a.PodsOf(a.JobComponent()) {
 		if Succeeded(pod) {
-			times = append(times, ownState(pod).Terminated.FinishedAt.Time)
+			times = append(times, podresult.State(pod).Terminated.FinishedAt.Time)
 		}
 	}
 	times = append(slices.DeleteFunc(times, a.isFuture), time.Time{}) // a node's clock dates these, but not a Job

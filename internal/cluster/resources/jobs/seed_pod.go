@@ -17,14 +17,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 const (
 	// OperatorProgram is the operator's binary in its image.
 	OperatorProgram = member.OperatorProgram
 
-	helperContainer = "quorate"
+	helperContainer = podresult.Container
 	sourceVolume    = "source"
 	toolsVolume     = "tools"
 	workVolume      = "work"
@@ -142,83 +141,12 @@ func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
 		if to := failure.Fallback; to != nil {
 			s.Fallback = &v1alpha1.RestoreTarget{Lineage: &to.Lineage, Revision: &to.Revision}
 		}
-		s.Refused = slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
-			exit := member.LastExit(&status)
-			return exit != nil && exit.Code == podresult.ExitRefused
-		})
+		s.Refused = failed.Own && failed.ExitCode == podresult.ExitRefused
 	}
 	if s.Failure != "" && s.Problem != nil && s.Problem.Cause.Reason == reasons.CrashLoop.Reason {
 		s.Problem = nil // the error says more, and does not depend on the container's current state
 	}
 	return s
-}
-
-// parseHelper reads what all helper Pods have in common, and decodes the report of one that has succeeded. It also
-// returns how the program of one that failed has exited.
-func parseHelper(pod *corev1.Pod, report any) (h state.HelperPod, succeeded bool, failed *state.Exit) {
-	h = state.HelperPod{
-		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod),
-		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod), Problem: problemOf(pod),
-	}
-	at, waiting := result(pod, report)
-	switch {
-	case at != nil:
-		h.Ended = at.Time
-	case pod.Status.Reason == "Evicted": // the exit code only shows that it was stopped
-		h.Evicted = true
-		return h, false, nil
-	case waiting.text != "":
-		h.Waiting, h.Uncreated = waiting.text, waiting.uncreated
-	}
-	return h, at != nil, waiting.exit
-}
-
-func problemOf(pod *corev1.Pod) *reasons.Problem {
-	return reasons.ForHelper(reasons.OfPod(pod), pod.Labels[metadata.LabelCluster])
-}
-
-// helperWait is why a helper Pod has no result.
-type helperWait struct {
-	text string
-	// exit is set if its program failed.
-	exit *state.Exit
-	// uncreated means that its containers are not created yet.
-	uncreated bool
-}
-
-// killed is the exit code after SIGKILL, which the kernel sends to a process that exceeds its memory limit.
-const killed = 137
-
-// result returns the message and exit time of a helper Pod's container if it succeeded, or else why it failed or has
-// not finished.
-func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting helperWait) {
-	for i, status := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
-		switch w := status.State.Waiting; {
-		case w == nil, w.Reason == "":
-		case w.Reason != member.ReasonPodInitializing && w.Reason != member.ReasonContainerCreating:
-			waiting = helperWait{text: "container " + member.DescribeContainer(status)}
-		case i == 0: // a Secret that it mounts may not exist, which no status says
-			waiting = helperWait{uncreated: true, text: "its containers are not created yet"}
-		}
-		exit := member.LastExit(&status)
-		switch {
-		case exit == nil:
-		case exit.Code == killed:
-			waiting = helperWait{text: "it was killed, probably because it ran out of memory"}
-		case strings.Contains(exit.Message, "exec format error"):
-			waiting = helperWait{text: "its image does not match the node's CPU architecture: deploy the operator with a " +
-				"multi-arch " +
-				"image (README, Install)"}
-		case exit.Code != 0:
-			waiting = helperWait{text: "it failed: " + exit.Message, exit: exit}
-		case status.Name == helperContainer:
-			if err := json.Unmarshal([]byte(exit.Message), into); err != nil {
-				return nil, helperWait{text: "its termination message cannot be parsed: " + err.Error()}
-			}
-			return &metav1.Time{Time: exit.At}, helperWait{}
-		}
-	}
-	return nil, waiting
 }
 
 // recordSpec records what the Pod was built from, once the Pod is otherwise complete. The API server fills in defaults,

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
@@ -83,10 +84,8 @@ func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (worked bool,
 		if err := p.Source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil && ctx.Err() == nil {
 			return false, fmt.Errorf("get the Pod that reads the archive: %w", err)
 		}
-		for _, s := range pod.Status.ContainerStatuses {
-			if end := s.State.Terminated; end != nil && s.Name == jobs.ArchiveContainer {
-				return end.ExitCode == 0, nil
-			}
+		if end := podresult.State(pod).Terminated; end != nil {
+			return end.ExitCode == 0, nil
 		}
 		if pod.Status.Phase == corev1.PodFailed {
 			return false, nil
