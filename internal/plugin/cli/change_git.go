@@ -37,6 +37,14 @@ func (t deployTool) manages(c *v1alpha1.EtcdCluster) bool {
 		slices.ContainsFunc(c.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == t.manager }))
 }
 
+// appliedByHelm4 reports whether Helm uses server-side apply for the cluster. Helm then refuses to change a field that
+// another program has set.
+func appliedByHelm4(c *v1alpha1.EtcdCluster) bool {
+	return slices.ContainsFunc(c.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
+		return e.Manager == "helm" && e.Operation == metav1.ManagedFieldsOperationApply
+	})
+}
+
 // gitWarning says what the tool that manages the cluster does with an edit of the spec. It is empty if there is none.
 func gitWarning(ch Change) string {
 	i := slices.IndexFunc(deployTools, func(t deployTool) bool { return t.manages(ch.Cluster) })
@@ -49,6 +57,9 @@ func gitWarning(ch Change) string {
 		return text + "Make the change in " + tool.manifest + " too, or it will be reverted."
 	}
 	text += "The change stays, unless " + tool.manifest + " sets spec." + field + "."
+	if appliedByHelm4(ch.Cluster) && ch.Spec[field] != nil {
+		text += " If it sets another value, helm upgrade fails with a conflict until you add --force-conflicts."
+	}
 	if undo := undoCommands[field]; undo != "" && ch.Spec[field] != nil {
 		text += " Removing the field there may not undo it. To undo it, run: " +
 			strings.Join([]string{"kubectl quorate", undo, ch.Cluster.Name, "-n", ch.Cluster.Namespace}, " ")

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -28,6 +30,20 @@ func TestGitWarning_FitsTheTool(t *testing.T) {
 		got := gitWarning(Change{Cluster: c, Spec: map[string]any{tc.field: tc.value}})
 		if !strings.HasSuffix(got, tc.end) || tc.end == "" && got != "" {
 			t.Errorf("%s, %s: %v: got %q, want it to end with %q", tc.mark, tc.field, tc.value, got, tc.end)
+		}
+	}
+}
+
+func TestGitWarning_NamesTheConflictOnlyWithServerSideApply(t *testing.T) {
+	for operation, want := range map[metav1.ManagedFieldsOperationType]bool{
+		metav1.ManagedFieldsOperationApply: true, metav1.ManagedFieldsOperationUpdate: false,
+	} {
+		c := &v1alpha1.EtcdCluster{}
+		c.Annotations = map[string]string{"meta.helm.sh/release-name": "shop"}
+		c.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "helm", Operation: operation}}
+		got := gitWarning(Change{Cluster: c, Spec: map[string]any{FieldHibernated: true}})
+		if strings.Contains(got, "--force-conflicts") != want {
+			t.Errorf("after Helm's %s: %q", operation, got)
 		}
 	}
 }
