@@ -23,7 +23,7 @@ func TestRender_SectionsRequiredFieldsAndDefaults(t *testing.T) {
 		"tls": {Required: []string{"mode"}, Properties: map[string]schema{
 			"mode":  {Enum: []any{"", "A", "B"}, Description: "mode selects."},
 			"grace": {Type: "string", Description: "grace is a wait. Defaults to 1.5h. It repeats."},
-			"size":  {IntOrString: true, Description: "size is a limit. Defaults to 40% of the volume."},
+			"size":  {IntOrString: true, Description: "size is a limit. Defaults to 40% of the volume, or to 2Gi."},
 		}},
 		"env":    {Type: "array", Items: &schema{Properties: map[string]schema{"valueFrom": {}}}},
 		"secret": {Properties: map[string]schema{"name": {Type: "string"}}},
@@ -31,7 +31,7 @@ func TestRender_SectionsRequiredFieldsAndDefaults(t *testing.T) {
 	for _, want := range []string{
 		"* `tls` ([object](#tls))", "\n### tls\n", "* `tls.mode` (`A`/`B`, **required**): Selects.\n",
 		"* `tls.grace` (string, default `1.5h`): A wait. It repeats.\n",
-		"* `tls.size` (quantity): A limit. **Default:** 40% of the volume.\n",
+		"* `tls.size` (quantity): A limit. **Default:** 40% of the volume, or 2Gi.\n",
 		"* `env` (list of Kubernetes EnvVar)", "* `secret` (object): \n* `secret.name` (string)",
 	} {
 		if !strings.Contains(got, want) {

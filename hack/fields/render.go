@@ -36,7 +36,10 @@ var kubernetesTypes = map[string]string{
 var (
 	// plainDefault is a sentence that gives only a value.
 	plainDefault = regexp.MustCompile(` ?Defaults to ([^ ,;]+)\.( |$)`)
-	notInAnchor  = regexp.MustCompile(`[^a-z0-9]`)
+	// longDefault is any other sentence about a default, which asLabel rewords.
+	longDefault = regexp.MustCompile(`Defaults to .*?(\. |$)`)
+	asLabel     = strings.NewReplacer("Defaults to ", "**Default:** ", " or to ", " or ")
+	notInAnchor = regexp.MustCompile(`[^a-z0-9]`)
 )
 
 // field is a property of an object, at a path below the spec.
@@ -111,7 +114,8 @@ func (f field) entry() string {
 	if found := plainDefault.FindStringSubmatch(text); found != nil {
 		facts, text = facts+", default `"+found[1]+"`", strings.Replace(text, found[0], found[2], 1)
 	}
-	return fmt.Sprintf("* `%s` (%s): %s", f.path, facts, strings.Replace(text, "Defaults to ", "**Default:** ", 1))
+	text = longDefault.ReplaceAllStringFunc(text, asLabel.Replace)
+	return fmt.Sprintf("* `%s` (%s): %s", f.path, facts, text)
 }
 
 func (f field) typeName() string {
