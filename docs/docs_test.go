@@ -181,7 +181,7 @@ func constants(t *testing.T, files, name string) []string {
 // rows are the words in code font that begin the lines of a page's tables.
 func rows(t *testing.T, page string) []string {
 	t.Helper()
-	content, err := Pages.ReadFile(page)
+	content, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -208,8 +208,9 @@ func TestThePageOfAnnotationsHasAll(t *testing.T) {
 		constants(t, "internal/cluster/resources/*/*.go", `(?:[aA]nnotation|Label)\w+`)...)
 	want = append(want, constants(t, "internal/plugin/importer/*.go", `Annotation\w+`)...)
 	want = slices.DeleteFunc(want, func(name string) bool { return !strings.HasPrefix(name, "quorate.dev/") })
-	if diff := cmp.Diff(slices.Sorted(maps.Keys(set(want))), slices.Sorted(maps.Keys(set(rows(t, "reference/annotations.md"))))); diff != "" {
-		t.Errorf("annotations and labels (-in the code, +on the page):\n%s", diff)
+	listed := append(rows(t, "reference/annotations.md"), rows(t, "develop/records.md")...)
+	if diff := cmp.Diff(slices.Sorted(maps.Keys(set(want))), slices.Sorted(maps.Keys(set(listed)))); diff != "" {
+		t.Errorf("annotations and labels (-in the code, +in reference/annotations.md or develop/records.md):\n%s", diff)
 	}
 }
 

@@ -18,6 +18,7 @@ var retired = map[string]*regexp.Regexp{
 	"restore test": anyOf(`rehears\w+`, `keeper`),
 	"member name":  anyOf(`slots?`),
 	"other data":   anyOf(`witness(?:es)?`),
+	"lineage":      anyOf(`histories`, `(?:current|another|earlier) history`),
 	"recover":      anyOf(`salvag\w+`),
 	"permissions":  anyOf(`rights`),
 	"relocate":     anyOf(`mov(?:es?|ing) (?:an? |the )?members?`, `members? (?:\w+ )?move[sd]?`),

@@ -49,18 +49,18 @@ def on_config(config):
 
 
 def navigation(docs):
-    """Returns a section for each row of the index's table.
+    """Returns a section for each entry of the index's nested list.
 
     The runbooks follow the troubleshooting page, and the pages for developers follow their own index.
     """
-    rows = re.findall(r"(?m)^\| (.+?) \|(.*)", (docs / INDEX).read_text())
+    groups = re.findall(r"(?m)^\* \*\*(.+)\*\*\n((?:  .*\n)+)", (docs / INDEX).read_text())
     listed = {
         TROUBLESHOOTING: [p for p in PAGE_LINK.findall((docs / TROUBLESHOOTING).read_text()) if p.startswith("runbooks/")],
         DEVELOP: [f"develop/{p}" for p in PAGE_LINK.findall((docs / DEVELOP).read_text())],
     }
     sections = [
-        (title, PAGE_LINK.findall(cell) + [p for index in listed if index in cell for p in listed[index]])
-        for title, cell in rows
+        (title, PAGE_LINK.findall(entries) + [p for index in listed if index in entries for p in listed[index]])
+        for title, entries in groups
     ]
     nav, seen = [{"Home": INDEX}], {INDEX}
     for title, pages in sections:
@@ -89,7 +89,7 @@ def on_page_markdown(text, page, config, **_):
         "boost": SEARCH_BOOST.get(page.file.src_uri, SEARCH_BOOST.get(section, 1)),
     }
     if page.file.src_uri == INDEX:
-        text = text.partition("\n## Contents\n")[0]  # the navigation shows them
+        text = text.replace("\n  * ", "\n    * ")  # a nested list needs four spaces here
     if page.file.src_uri == API_REFERENCE:
         text = with_field_anchors(text)
     if "\n## " not in text or page.file.src_uri == INDEX:

@@ -15,9 +15,9 @@ from mkdocs.exceptions import Abort
 REPOSITORY = {
     "hack/README.md": "# Tools\n\n## Versions: `a` and b\n",
     "config/sample.yaml": "kind: Sample\n",
-    "docs/README.md": "# Manual\n\nThe pitch.\n\n## Contents\n\n| Task | Pages |\n| --- | --- |\n"
-    "| Operate | [Back up](operate/backup.md#storage), [API](reference/spec.md) |\n"
-    "| Troubleshoot | [Symptoms](troubleshoot.md) |\n| Develop | [Overview](develop/README.md) |\n",
+    "docs/README.md": "# Manual\n\nThe pitch.\n\n## Contents\n\n"
+    "* **Operate**\n  * [Back up](operate/backup.md#storage)\n  * [API](reference/spec.md): all fields\n"
+    "* **Troubleshoot**\n  * [Symptoms](troubleshoot.md)\n* **Develop**\n  * [Overview](develop/README.md)\n",
     "docs/reference/spec.md": "# API\n\n## EtcdUser\n\n* `secrets[].name` (string, **required**): The name.\n",
     "docs/develop/README.md": "# Overview\n\n[Design](design/a.md)\n",
     "docs/develop/design/a.md": "# Design\n",
@@ -46,7 +46,7 @@ class SiteTest(unittest.TestCase):
         entries = re.findall(r'href="([^"#]+)" class="md-nav__link', (site / "index.html").read_text())
         self.assertEqual(entries, [".", "operate/backup/", "reference/spec/", "troubleshoot/", "runbooks/slow/",
                                    "develop/", "develop/design/a/"])
-        self.assertNotIn("<table", (site / "index.html").read_text())
+        self.assertRegex((site / "index.html").read_text(), r'<strong>Operate</strong>\s*<ul>\s*<li><a href="operate/backup/')
         self.assertTrue((site / "operate/old/index.html").exists())
         search = (site / "search/search_index.json").read_text()
         self.assertIn("etcd is slow", search)

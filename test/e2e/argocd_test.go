@@ -25,7 +25,8 @@ import (
 // defaultRetries is how often Argo CD retries an automated sync unless the Application says otherwise.
 const defaultRetries = 5
 
-// The AppProject, the Application and the annotation are the manual's, and the manifests are the sample with backup.
+// The AppProject, the Application and the annotation are the manual's, and the manifests are the sample with backup,
+// whose cluster has another name than the production sample's.
 func TestArgoCD_RestoresDeletedNamespace(t *testing.T) {
 	t.Parallel()
 	argo, w, server := newWorld(t), newWorld(t), s3Server()
@@ -37,7 +38,8 @@ func TestArgoCD_RestoresDeletedNamespace(t *testing.T) {
 	repository := w.commitSample(argo.serve(server), server.credentials)
 	argo.runArgoCD()
 	argo.applyText(strings.NewReplacer("namespace: argocd", "namespace: "+argo.namespace, "namespace: shop", "namespace: "+w.namespace,
-		"https://git.example.com/shop.git", "file://"+repository).Replace(w.gitOpsBlock("kind: Application")))
+		"https://git.example.com/shop.git", "file://"+repository,
+		"name: production-", "name: shop-").Replace(w.gitOpsBlock("kind: Application")))
 	argo.synced()
 	c.ready()
 	c.rollsBackUnder(func() {

@@ -68,7 +68,7 @@ func (r *gitFolder) failOverTo(site *world) (*cluster, v1alpha1.ArchiveLocation)
 // failBackFrom applies and reverts the manual's edit, with this location in place of its example.
 func (r *gitFolder) failBackFrom(at v1alpha1.ArchiveLocation) {
 	r.t.Helper()
-	section, err := manual.Section("operate/fail-back.md", "")
+	section, err := manual.Section("operate/disaster.md", "Fail back to the first site")
 	r.must(err)
 	location, err := json.Marshal(at)
 	r.must(err)

@@ -113,10 +113,10 @@ func (w *world) manualPolicies(name string) string {
 	blocks, err := manual.Blocks("yaml")
 	w.must(err)
 	i := slices.IndexFunc(blocks, func(b manual.Block) bool {
-		return b.Page == "operate/default-deny.md" && strings.HasPrefix(b.Text, "# "+name+"\n")
+		return b.Page == "operate/network.md" && strings.HasPrefix(b.Text, "# "+name+"\n")
 	})
 	if i < 0 {
-		w.t.Fatalf("operate/default-deny.md has no block %s", name)
+		w.t.Fatalf("operate/network.md has no block %s", name)
 	}
 	file := filepath.Join(w.t.TempDir(), name)
 	w.must(os.WriteFile(file, []byte(strings.ReplaceAll(blocks[i].Text, "port: 443", "port: "+storePort)), 0o600))

@@ -77,7 +77,7 @@ func TestExamples_CertManager(t *testing.T) {
 	_, err := r.Run(r.ctx, r.Tool("addon", "cert-manager")...)
 	r.must(err)
 	r.manifest = "{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: demo}}"
-	r.follow("operate/cert-manager.md", "")
+	r.follow("operate/issuers.md", "cert-manager")
 }
 
 // reader pastes commands of the manual into a shell, in which kubectl uses the test's namespace.

@@ -34,17 +34,17 @@ func TestExamples_ObjectStorage(t *testing.T) {
 	r.required = map[string]string{"http://minio.minio.svc:9000": s.inside}
 	r.env = append(r.env, "AWS_ACCESS_KEY_ID=old", "AWS_SECRET_ACCESS_KEY=oldsecret",
 		"NEW_KEY_ID=test", "NEW_SECRET_KEY=testsecret")
-	r.follow("operate/object-storage.md", "Back up to MinIO")
+	r.follow("operate/storage-providers.md", "Back up to MinIO")
 
 	r.required = nil
 	r.edits = append(r.edits, "shop/demo", r.namespace+"/demo",
 		`"region": "eu-central-1"`, `"region": "us-east-1", "endpoint": "`+s.outside+`"`)
-	s.requireIn("operate/download-backup.md", "Download a backup", `"region": "eu-central-1"`)
-	if printed := r.follow("operate/download-backup.md", "Download a backup"); !strings.Contains(printed, "has the 1 keys") {
+	s.requireIn("operate/copy-data.md", "Download a backup", `"region": "eu-central-1"`)
+	if printed := r.follow("operate/copy-data.md", "Download a backup"); !strings.Contains(printed, "has the 1 keys") {
 		t.Errorf("the snapshot does not have the cluster's key:\n%s", printed)
 	}
 
-	r.follow("operate/object-storage.md", "Rotate the storage credentials")
+	r.follow("operate/storage-providers.md", "Rotate the storage credentials")
 	s.administer("delete-user", "--access=old")
 	r.shell(`kubectl quorate ctl demo -- put /checkout/next-order paid; sleep 15`)
 	if printed := r.shell(`kubectl quorate restore copy --dry-run --revision 3`); !strings.Contains(printed, "can restore revision 3") {
@@ -80,12 +80,12 @@ func TestExamples_CloneMoveAndDelete(t *testing.T) {
 			Replace(string(content))
 	}
 	r.manifest = moved("2-cluster.yaml")
-	s.requireIn("operate/move-namespace.md", "Restore in the new namespace", "region: eu-central-1,")
-	r.follow("operate/move-namespace.md", "Restore in the new namespace")
+	s.requireIn("operate/clone.md", "Restore in the new namespace", "region: eu-central-1,")
+	r.follow("operate/clone.md", "Restore in the new namespace")
 	r.save("cluster.yaml", moved("2-cluster.yaml"))
 	r.save("3-archive-and-user.yaml", moved("3-archive-and-user.yaml"))
 	r.edits = append(r.edits, "leaving-shop", "before-upgrade leaving-shop")
-	r.follow("operate/move-namespace.md", "Finish in the new namespace", "Delete the old cluster")
+	r.follow("operate/clone.md", "Finish in the new namespace", "Delete the old cluster")
 	r.hasOnlyStorageSecrets()
 	r.deleteEverythingIn(target)
 }

@@ -21,8 +21,8 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/docs"
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/manual"
 )
 
 // changing is the first command in the table's row of commands that change a cluster.
@@ -104,12 +104,12 @@ type pluginPermission struct {
 // permissionsInManual returns the permissions of each row, by the row's first command.
 func permissionsInManual(t *testing.T) map[string][]pluginPermission {
 	t.Helper()
-	page, err := docs.Pages.ReadFile("reference/plugin-permissions.md")
+	page, err := manual.Section("operate/plugin.md", "Permissions")
 	if err != nil {
 		t.Fatal(err)
 	}
 	rows := map[string][]pluginPermission{}
-	for _, line := range permissionsRow.FindAllStringSubmatch(string(page), -1) {
+	for _, line := range permissionsRow.FindAllStringSubmatch(page, -1) {
 		for i, cell := range line[2:] {
 			for _, found := range onePermission.FindAllStringSubmatch(cell, -1) {
 				rows[line[1]] = append(rows[line[1]], pluginPermission{

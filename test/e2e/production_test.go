@@ -113,7 +113,7 @@ func (r *reader) runDrill(c *cluster) {
 	time.Sleep(11 * time.Second) // a restore may lose the default interval plus one second
 	before := c.incarnations()
 	r.answerRecover("drill")
-	r.follow("operate/drill.md", "Restore a copy", "Destroy and recover the copy", "Clean up")
+	r.follow("operate/disaster.md", "Restore a copy", "Destroy and recover the copy", "Clean up")
 	c.remade(before, false, false)
 	r.archived("demo")
 	r.eventually("waiting until nothing of the drill is left", settle, func(context.Context) string {

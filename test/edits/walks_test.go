@@ -70,7 +70,7 @@ var immutable = regexp.MustCompile(`^EtcdBackup\.|\.cluster(Name|Namespace)$|^Et
 // exceptions returns the fields in the manual's list, as KIND.PATH.
 func exceptions(t *testing.T) (fields []string) {
 	t.Helper()
-	_, section, _ := strings.Cut(string(read(t, "../../docs/reference/reverts.md")), "## What a revert does not undo")
+	_, section, _ := strings.Cut(string(read(t, "../../docs/operate/gitops.md")), "## What a revert does not undo")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, row := range regexp.MustCompile(`(?m)^\| (Etcd\w+) \| ([^|]+)`).FindAllStringSubmatch(section, -1) {
 		for _, field := range regexp.MustCompile("`([\\w.]+)`").FindAllStringSubmatch(row[2], -1) {
@@ -108,7 +108,7 @@ func TestWalks_CoverEveryField(t *testing.T) {
 		case slices.ContainsFunc(listed, func(exception string) bool { return below(field, exception) }):
 			counts["listed in the manual"]++
 		default:
-			t.Errorf("%s has no values in walks.yaml. If a revert cannot undo it, list it in docs/reference/reverts.md", field)
+			t.Errorf("%s has no values in walks.yaml. If a revert cannot undo it, list it in docs/operate/gitops.md", field)
 		}
 	}
 	t.Log(len(fields), "fields:", counts)

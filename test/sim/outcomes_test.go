@@ -215,7 +215,7 @@ var manualRows = map[string]string{
 }
 
 func TestOutcomes_ManualAgrees(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "reference", "self-healing.md"))
+	page, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "operate", "repair.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

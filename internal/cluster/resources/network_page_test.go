@@ -64,7 +64,7 @@ func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
 
 func policiesOfTheManual(t *testing.T) []networkingv1.NetworkPolicy {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/operate/default-deny.md")
+	page, err := os.ReadFile("../../../docs/operate/network.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -88,9 +88,15 @@ func explain(word string, width int) (string, error) {
 	return text.String(), nil
 }
 
-// passageOf is the page of that name, or what a page says at the anchor of that name.
+// passageOf is the page that has or had that name, or what a page says at the anchor of that name.
 func passageOf(word string, width int) string {
 	wanted, section, isPart := strings.Cut(strings.Replace(word, "#", "/", 1), "/")
+	if topic, isMerged := mergedPages[wanted]; isMerged {
+		if !isPart {
+			return passageOf(topic, width)
+		}
+		wanted, _, _ = strings.Cut(topic, "/")
+	}
 	for _, name := range allPages() {
 		if pageName(name) == wanted {
 			page := readPage(name)

@@ -13,10 +13,9 @@ var synonyms = map[string]string{
 	"etcduser": "connect/connect-with-a-certificate", "lineage": "restore/several-lineages",
 	"rehearsal": "backup/continuous-backup", "rpo": "backup/continuous-backup", "pitr": "restore/choose-a-point-in-time",
 	"rollback": "restore/roll-back-a-running-cluster",
-	"scale":    "repair/scale-up-or-down", "replicas": "repair/scale-up-or-down",
-	"resize": "space/expand-volumes", "defrag": "space/defragmentation", "auth": "users",
-	"loadbalancer": "expose/connect-from-outside-kubernetes", "argocd": "gitops/argo-cd", "migrate": "move-in",
-	"migration": "move-in", "grafana": "monitoring", "prometheus": "monitoring", "ssl": "tls", "quorum": "concepts",
+	"replicas": "scale", "resize": "space/expand-volumes", "defrag": "space/defragmentation", "auth": "users",
+	"loadbalancer": "connect/connect-from-outside-kubernetes", "argocd": "gitops/argo-cd", "migrate": "move-in",
+	"migration": "move-in", "grafana": "monitoring", "prometheus": "monitoring", "ssl": "tls", "quorum": "read-status",
 	"too many open files": "clients/too-many-open-connections",
 }
 

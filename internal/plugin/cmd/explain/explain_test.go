@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -107,12 +108,31 @@ func TestExplain_ReferencesResolve(t *testing.T) {
 
 func TestExplainStillFindsMergedPages(t *testing.T) {
 	for topic, want := range map[string]string{
-		"archive-stores": "workload identity", "disaster": "explain restore/", "drain": "kubectl drain",
+		"archive-stores": "workload identity", "drill/clean-up": "delete etcdclusters.quorate.dev drill",
+		"disaster": "explain restore/", "drain": "kubectl drain",
 		"move": "StorageClass", "velero": "VolumeRebound",
 	} {
 		text, err := explain(topic, 80)
 		if err != nil || !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 			t.Errorf("%s: %q is missing (%v):\n%s", topic, want, err, text)
+		}
+	}
+}
+
+// Never remove a name from the list. When its page is merged into another, add the name to mergedPages.
+func TestExplain_ReleasedPageNames(t *testing.T) {
+	names, err := os.ReadFile("testdata/released-pages.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name := range strings.FieldsSeq(string(names)) {
+		if passageOf(name, 80) == "" {
+			t.Errorf("%s leads to no page or section", name)
+		}
+	}
+	for name := range mergedPages {
+		if slices.Contains(pageNames(), name) {
+			t.Errorf("mergedPages hides the page %s", name)
 		}
 	}
 }
