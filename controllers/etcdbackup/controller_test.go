@@ -147,7 +147,7 @@ func ends(t *testing.T, c client.Client, pod string, code int32, message string,
 		if err := c.Create(t.Context(), &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pod, Labels: j.Spec.Template.Labels, OwnerReferences: owners},
 			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
-				State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+				Name: jobs.ArchiveContainer, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
 					ExitCode: code, Message: message, FinishedAt: metav1.Now(),
 				}},
 			}}},

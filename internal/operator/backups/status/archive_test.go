@@ -168,7 +168,7 @@ func tookSnapshot(code int32, message string, ago time.Duration) corev1.Pod {
 	return corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{metadata.ComponentLabel: jobs.ComponentArchiveSnapshot}},
 		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
-			State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+			Name: jobs.ArchiveContainer, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
 				ExitCode: code, Message: message, FinishedAt: metav1.NewTime(now.Add(-ago)),
 			}},
 		}}},
