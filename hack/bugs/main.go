@@ -41,7 +41,7 @@ func render() string {
 	for response, text := range responses {
 		for _, b := range releases.With(releases.Response(response)) {
 			effect := strings.ToUpper(b.Effect[:1]) + b.Effect[1:]
-			fmt.Fprintf(&out, "| %s | %s | %s | %s |\n", effect, affected(b.FixedIn), cmp.Or(b.Handling, text), b.Source)
+			fmt.Fprintf(&out, "| %s | %s | %s | %s |\n", effect, affected(b.Affected()), cmp.Or(b.Handling, text), b.Source)
 		}
 	}
 	return out.String()

@@ -19,7 +19,7 @@ import (
 
 // The status warns about exactly the releases in which the role that the operator writes does not confine its user.
 func TestEmptyRangeEnd_MatchesEtcd(t *testing.T) {
-	tested := []string{releases.Etcd35, releases.Etcd36, releases.Etcd37}
+	tested := releases.Tested()
 	for _, release := range tested {
 		if releases.EmptyRangeEnd.Affects(release) {
 			t.Errorf("the recommended release %s does not enforce prefixes", release)

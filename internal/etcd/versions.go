@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/httpclient"
 )
 
@@ -57,11 +57,10 @@ func (c *memberClient) getJSON(ctx context.Context, path string, into any) error
 
 // minorNumber is "3.6" of "3.6.0"; empty for what is no version: etcd says "not_decided" until it has one.
 func minorNumber(version string) string {
-	parts := strings.SplitN(version, ".", 3)
-	if len(parts) != 3 {
-		return ""
+	if minor := releases.Minor(version); minor != version {
+		return minor
 	}
-	return parts[0] + "." + parts[1]
+	return ""
 }
 
 // httpClient is used so rarely that no connection is kept.

@@ -104,7 +104,7 @@ func (c *cluster) isSealed() {
 
 func TestBootstrap_EverySupportedMinorFormsAndGrows(t *testing.T) {
 	t.Parallel()
-	for _, v := range []string{releases.Etcd35, releases.Etcd36, releases.Etcd37} {
+	for _, v := range releases.Tested() {
 		t.Run(v, func(t *testing.T) {
 			t.Parallel()
 			c := newWorld(t).create("demo", spec(1, version(v)))

@@ -19,7 +19,7 @@ import (
 
 func TestUser_LimitedToItsPrefix(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{releases.Etcd35, releases.Etcd36, releases.Etcd37} {
+	for _, release := range releases.Tested() {
 		t.Run("etcd "+release, func(t *testing.T) {
 			t.Parallel()
 			web := newWorld(t)

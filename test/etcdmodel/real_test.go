@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
@@ -40,10 +41,11 @@ func TestRealEtcd_QuotaExceeded(t *testing.T) {
 
 func TestRealEtcd_UpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
-	for _, minors := range [][2]string{{"3.5", "3.6"}, {"3.6", "3.7"}} {
-		t.Run("etcd "+minors[0]+" and "+minors[1], func(t *testing.T) {
+	for _, newer := range releases.Minors()[1:] {
+		older := releases.PreviousMinor(newer)
+		t.Run("etcd "+older+" and "+newer, func(t *testing.T) {
 			t.Parallel()
-			runVersions(t, minors[0], minors[1], func(t *testing.T) world { return newRealWorld(t, minors[0]) })
+			runVersions(t, older, newer, func(t *testing.T) world { return newRealWorld(t, older) })
 		})
 	}
 }

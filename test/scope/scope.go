@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/internal/cluster/releases"
 )
@@ -33,11 +32,11 @@ func Etcd() string {
 }
 
 // EtcdMinor is the minor version of Etcd.
-func EtcdMinor() string { return strings.Join(strings.Split(Etcd(), ".")[:2], ".") }
+func EtcdMinor() string { return releases.Minor(Etcd()) }
 
 // EtcdMinors are the etcd versions for a test that repeats itself for each: EtcdMinor and those whose bugs it tests, or
 // all supported ones.
 func EtcdMinors(withBugs ...string) []string {
 	quick := slices.Compact(slices.Sorted(slices.Values(append(withBugs, EtcdMinor()))))
-	return Choose(quick, []string{"3.5", "3.6", "3.7"})
+	return Choose(quick, releases.Minors())
 }

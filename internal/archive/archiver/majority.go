@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // confirmTime is how long the members may take to agree on a leader.
@@ -83,7 +83,7 @@ func (a *Archiver) findMajority(ctx context.Context, member uint64) (found, agre
 	views := map[uint64]view{}
 	if askAll(ctx, a.Client, confirmTime, readView, func(id uint64, v view) bool {
 		views[id] = v
-		return (id == member && !strings.HasPrefix(v.version, "3.6.")) || hasMajority(views, views[member])
+		return (id == member && !releases.StaleVoters.Affects(v.version)) || hasMajority(views, views[member])
 	}) {
 		return true, true, true
 	}

@@ -1,10 +1,8 @@
 package releases
 
 import (
-	"fmt"
+	"maps"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/util/version"
 )
 
 // Bug is a known bug in etcd. Its texts are printed in the manual.
@@ -13,7 +11,8 @@ type Bug struct {
 	Effect string
 	// Source is etcd's report, or the function that has the bug.
 	Source string
-	// FixedIn has the first release with the fix, or Unfixed, for each minor version that has the bug.
+	// FixedIn has the first release with the fix, or Unfixed, for each minor version that has the bug. An unfixed bug
+	// carries over to the next minor version, until an entry such as "3.7": "3.7.0" says otherwise.
 	FixedIn  Fixes
 	Response Response
 	// Handling says what Quorate does, if Response leaves that open.
@@ -50,8 +49,32 @@ const (
 // Affects reports whether a release such as 3.6.18 has the bug. A minor version such as 3.6 stands for its first
 // release, a suffix such as -rc.1 is ignored, and an unknown version has no bugs.
 func (b *Bug) Affects(release string) bool {
-	fix, listed := b.FixedIn[minorOf(release)]
-	return listed && (fix == Unfixed || Older(release, fix))
+	fix, has := b.fixIn(Minor(release))
+	return has && (fix == Unfixed || Older(release, fix))
+}
+
+// Affected returns the fix for each minor version that has the bug in some release, including those that inherit it.
+func (b *Bug) Affected() Fixes {
+	fixes := Fixes{}
+	for _, minor := range slices.AppendSeq(Minors(), maps.Keys(b.FixedIn)) {
+		if b.Affects(minor) {
+			fixes[minor], _ = b.fixIn(minor)
+		}
+	}
+	return fixes
+}
+
+// fixIn returns the entry for a minor version, which may be inherited.
+func (b *Bug) fixIn(minor string) (fix string, has bool) {
+	if fix, listed := b.FixedIn[minor]; listed {
+		return fix, true
+	}
+	i := indexOf(minor)
+	if i < 1 {
+		return "", false
+	}
+	fix, has = b.fixIn(Minor(tested[i-1]))
+	return Unfixed, has && fix == Unfixed
 }
 
 // Bugs are rows of the table.
@@ -71,7 +94,7 @@ func (bugs Bugs) In(release string) Bugs {
 func (bugs Bugs) FixFor(release string) string {
 	last := ""
 	for _, b := range bugs.In(release) {
-		if fix := b.FixedIn[minorOf(release)]; last == "" || Older(last, fix) {
+		if fix, _ := b.fixIn(Minor(release)); last == "" || Older(last, fix) {
 			last = fix
 		}
 	}
@@ -86,12 +109,4 @@ func (bugs Bugs) filter(keep func(*Bug) bool) Bugs {
 		}
 	}
 	return kept
-}
-
-func minorOf(release string) string {
-	v, err := version.ParseGeneric(release)
-	if err != nil {
-		return ""
-	}
-	return fmt.Sprintf("%d.%d", v.Major(), v.Minor())
 }

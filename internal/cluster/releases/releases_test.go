@@ -7,6 +7,17 @@ import (
 	"testing"
 )
 
+func TestIsSupported(t *testing.T) {
+	for release, want := range map[string]bool{
+		"3.5.32": true, "3.6.14": true, "3.7.10": true,
+		"": false, "3": false, "3.6": false, "3.4.40": false, "3.60.1": false, "v3.6.16": false, "2.3.7": false,
+	} {
+		if got := IsSupported(release); got != want {
+			t.Errorf("IsSupported(%q) is %t, want %t", release, got, want)
+		}
+	}
+}
+
 // A sample only suggests a pin. Otherwise, applying a newer copy of it would upgrade a running cluster.
 func TestDefault_SuggestedInSamples(t *testing.T) {
 	files, _ := filepath.Glob("../../../config/samples/*.yaml") // the pattern is well formed

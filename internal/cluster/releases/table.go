@@ -4,12 +4,12 @@ package releases
 var (
 	StaleVoters = &Bug{
 		Effect: "a restarted member can forget a membership change, which can lead to two leaders",
-		Source: "`ClusterVersionSet`", FixedIn: Fixes{"3.6": Unfixed},
+		Source: "`ClusterVersionSet`", FixedIn: Fixes{"3.6": Unfixed, "3.7": "3.7.0"},
 		Response: WorkAround, Handling: "Makes members save raft snapshots, and replaces one that is already affected",
 	}
 	RejectedTransaction = &Bug{
 		Effect: "a transaction that is rejected for one of its reads still writes on the other members",
-		Source: "etcd-io/etcd#18667", FixedIn: Fixes{"3.5": Unfixed, "3.6": Unfixed},
+		Source: "etcd-io/etcd#18667", FixedIn: Fixes{"3.5": Unfixed, "3.6": Unfixed, "3.7": "3.7.0"},
 		Response: Detect, Handling: "Compares the members' data",
 	}
 	UnreadableOldLog = &Bug{
@@ -19,7 +19,7 @@ var (
 	}
 	UndecidedVersion = &Bug{
 		Effect: "a hung peer can keep a new cluster from deciding its cluster version, which blocks an upgrade",
-		Source: "`getVersion`", FixedIn: Fixes{"3.5": Unfixed},
+		Source: "`getVersion`", FixedIn: Fixes{"3.5": Unfixed, "3.6": "3.6.0"},
 		Response: WorkAround, Handling: "Transfers leadership before the upgrade",
 	}
 	LeftoverCopies = &Bug{
@@ -51,7 +51,7 @@ var known = Bugs{
 	EmptyRangeEnd,
 	{
 		Effect: "a member that crashes right after its only peer was removed never regains its quorum",
-		Source: "`WAL.Save`", FixedIn: Fixes{"3.5": Unfixed, "3.6": Unfixed},
+		Source: "`WAL.Save`", FixedIn: Fixes{"3.5": Unfixed, "3.6": Unfixed, "3.7": "3.7.0"},
 		Response: WorkAround, Handling: "Adds a log entry after each removal",
 	},
 	{

@@ -2,6 +2,7 @@ package releases
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"strings"
@@ -16,6 +17,42 @@ func TestBug_Affects(t *testing.T) {
 	} {
 		if got := bug.Affects(release); got != want {
 			t.Errorf("Affects(%q) is %t, want %t", release, got, want)
+		}
+	}
+}
+
+func TestBug_CarriesOverToAddedMinor(t *testing.T) {
+	newest, added := Newest(), NextMinor(Newest())+".0"
+	if bugs := known.In(added); len(bugs) > 0 {
+		t.Errorf("%s is unknown, but has %d bugs", added, len(bugs))
+	}
+	defer func(was []string) { tested = was }(tested)
+	tested = append(Tested(), added)
+	carried := 0
+	for _, b := range known {
+		fix, has := b.Affected()[Minor(newest)]
+		if want := has && fix == Unfixed; b.Affects(added) != want {
+			t.Errorf("%s affects %s: %t, want %t", b.Source, added, !want, want)
+		} else if want {
+			carried++
+		}
+	}
+	if carried == 0 {
+		t.Error("no bug is unfixed in the newest minor version, so nothing was tested")
+	}
+}
+
+// Their workarounds would otherwise run on later minor versions.
+func TestTable_FixedBugsStayFixed(t *testing.T) {
+	for bug, want := range map[*Bug]Fixes{
+		StaleVoters:           {"3.6": Unfixed},
+		RejectedTransaction:   {"3.5": Unfixed, "3.6": Unfixed},
+		UndecidedVersion:      {"3.5": Unfixed},
+		UnreadableOldLog:      {"3.7": "3.7.4"},
+		AlarmSkipsPermissions: {"3.4": Unfixed, "3.5": "3.5.36"},
+	} {
+		if got := bug.Affected(); !maps.Equal(got, want) {
+			t.Errorf("%s affects %v, want %v", bug.Source, got, want)
 		}
 	}
 }
@@ -39,7 +76,7 @@ func TestTable_RowsAreComplete(t *testing.T) {
 			t.Errorf("incomplete row: %+v", *b)
 		}
 		for minor, fix := range b.FixedIn {
-			if fix != Unfixed && minorOf(fix) != minor {
+			if fix != Unfixed && Minor(fix) != minor {
 				t.Errorf("%s: %s is not a release of %s", b.Source, fix, minor)
 			}
 		}
@@ -53,7 +90,7 @@ func TestTable_Spares(t *testing.T) {
 	}{
 		"releases that were accepted":     {With(Refuse), []string{"3.5.32", "3.6.14", "3.7.2"}},
 		"releases that admitted tenants":  {With(RefuseTenants), []string{"3.5.36", "3.6.14", "3.7.2"}},
-		"releases that a status asks for": {With(Warn, WarnTenants), []string{Etcd35, Etcd36, Etcd37}},
+		"releases that a status asks for": {With(Warn, WarnTenants), Tested()},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, release := range row.releases {
@@ -77,7 +114,10 @@ func TestTable_MatchesCRD(t *testing.T) {
 		t.Fatal("the CRD has no rule for the releases in spec.version")
 	}
 	message, accepted := rule[1], regexp.MustCompile(rule[2])
-	for _, minor := range []string{"3.4", "3.5", "3.6", "3.7", "3.8"} {
+	if !strings.Contains(message, strings.Replace(ListMinors(), " or ", " and ", 1)) {
+		t.Errorf("the rule's message does not list %s: %s", ListMinors(), message)
+	}
+	for _, minor := range append(Minors(), PreviousMinor(tested[0]), NextMinor(Newest())) {
 		if oldest := With(Refuse).FixFor(minor); !strings.Contains(message, oldest+" or later") {
 			t.Errorf("the rule's message does not name %s: %s", oldest, message)
 		}

@@ -6,13 +6,32 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// Minor returns the minor version, such as "3.6" for "3.6.16".
+// Minor returns the minor version, such as "3.6" for "3.6.16". A text without a patch number is returned as it is.
 func Minor(v string) string {
-	parts := strings.SplitN(v, ".", 3)
-	if len(parts) < 2 {
+	major, rest, _ := strings.Cut(v, ".")
+	minor, _, hasPatch := strings.Cut(rest, ".")
+	if !hasPatch {
 		return v
 	}
-	return parts[0] + "." + parts[1]
+	return v[:len(major)+1+len(minor)]
+}
+
+// PreviousMinor is the minor before a version's: "3.5" before "3.6.16"; empty for what is no version.
+func PreviousMinor(v string) string {
+	parsed, err := version.ParseGeneric(v)
+	if err != nil || parsed.Minor() == 0 {
+		return ""
+	}
+	return version.MajorMinor(parsed.Major(), parsed.Minor()-1).String()
+}
+
+// NextMinor is the minor after a version's: "3.7" after "3.6.16"; empty for what is no version.
+func NextMinor(v string) string {
+	parsed, err := version.ParseGeneric(v)
+	if err != nil {
+		return ""
+	}
+	return version.MajorMinor(parsed.Major(), parsed.Minor()+1).String()
 }
 
 // Older reports whether version a is older than b; both are etcd releases such as "3.6.16".

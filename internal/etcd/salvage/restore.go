@@ -10,7 +10,6 @@ import (
 	"time"
 
 	bolt "go.etcd.io/bbolt"
-	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/releases"
@@ -55,15 +54,11 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 // one, so the cluster would keep the old one, and no member could join (etcdserver/version/monitor.go).
 func (j Job) skipMinors(tx *bolt.Tx) error {
 	bucket, key := tx.Bucket([]byte(datadir.ClusterBucket)), []byte(datadir.ClusterVersionKey)
-	release, _ := version.ParseGeneric(j.Version) // a manual restore has none
-	if bucket == nil || release == nil {
+	previous := releases.PreviousMinor(j.Version) // a manual restore has no version
+	if bucket == nil || !releases.Older(string(bucket.Get(key)), previous) {
 		return nil
 	}
-	previous := fmt.Sprintf("%d.%d.0", release.Major(), release.Minor()-1)
-	if !releases.Older(string(bucket.Get(key)), previous) {
-		return nil
-	}
-	return bucket.Put(key, []byte(previous))
+	return bucket.Put(key, []byte(previous+".0"))
 }
 
 // restoreFrame runs etcdutl. Unless the job is manual, it also sets the authentication and the first raft index.

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/cluster/podresult"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 	"github.com/quorate/quorate/test/verdict"
@@ -32,7 +33,7 @@ func TestSalvage_DamagedDirectories(t *testing.T) {
 	histories, rounds := scope.Choose(3, 24), scope.Choose(1, 4)
 	counts := map[string]int{}
 	for seed := *firstSeed; seed < *firstSeed+histories; seed++ {
-		minor := []string{"3.5", "3.6", "3.7"}[seed%3]
+		minor := releases.Minors()[seed%len(releases.Minors())]
 		t.Run(fmt.Sprintf("seed %d etcd %s", seed, minor), func(t *testing.T) {
 			h := recordHistory(newWorld(t, minor), seed)
 			for i, d := range slices.Repeat(damages(), rounds) {

@@ -22,7 +22,7 @@ import (
 )
 
 func eachMinor(t *testing.T, test func(t *testing.T, minor string)) {
-	for _, minor := range []string{"3.4", "3.5", "3.6", "3.7"} {
+	for _, minor := range append(releases.Minors(), "3.4") {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
 			test(t, minor)

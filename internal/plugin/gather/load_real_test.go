@@ -6,12 +6,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
 func TestMetrics_ExistInEveryMinorVersion(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range releases.Minors() {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
 			server := etcdtest.Start(t, minor, t.TempDir()+"/data")

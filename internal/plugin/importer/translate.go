@@ -140,7 +140,7 @@ func (t *translation) version() error {
 		found = versionIn.FindStringSubmatch(t.StatefulSet.Labels["app.kubernetes.io/version"])
 	}
 	if !isEtcdVersion(found) {
-		t.cluster.Spec.Version = new(releases.Newest)
+		t.cluster.Spec.Version = new(releases.Newest())
 		t.comment("spec.version", "The image does not show the source's version, so this is the newest that Quorate "+
 			"runs. You can use any that is not older than the source.")
 		return nil
@@ -152,7 +152,7 @@ func (t *translation) version() error {
 	}
 	if release == "" {
 		return fmt.Errorf("the source runs etcd %s, but only 3.4 to %s can be taken over",
-			source, releases.Minor(releases.Newest))
+			source, releases.Minor(releases.Newest()))
 	}
 	if releases.Older(release, source) {
 		release = source

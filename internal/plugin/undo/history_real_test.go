@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func (w *world) history(prefix string, since Target) (entries []Entry) {
@@ -38,7 +40,7 @@ func lines(entries []Entry) []string {
 
 func TestHistory_FromEtcd(t *testing.T) {
 	t.Parallel()
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range releases.Minors() {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t, minor, "--max-txn-ops=3000")

@@ -59,7 +59,7 @@ type site struct {
 	paths map[string]string
 }
 
-var versions = []string{releases.Etcd35, releases.Etcd36, releases.Etcd37}
+var versions = releases.Tested()
 
 func (s *site) names() []string {
 	var names []string

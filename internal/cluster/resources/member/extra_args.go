@@ -12,8 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// extraFlag is a flag that the operator knows: its names in the minors, the last being the API's, and what its value
-// must be.
+// extraFlag is a flag that the operator knows: its names, and what its value must be.
 type extraFlag struct {
 	names names
 	check func(value string) error
@@ -46,7 +45,7 @@ func extraFlags() []extraFlag {
 		// etcd takes 0 for its default of 5000. A follower that is further behind needs a copy of the whole database.
 		{graduated("snapshot-catchup-entries"), number(1, math.MaxInt32)},
 		{graduated("warning-apply-duration"), duration(time.Nanosecond)},
-		{since36("warning-unary-request-duration"), duration(time.Nanosecond)},
+		{since("3.6", "warning-unary-request-duration"), duration(time.Nanosecond)},
 		// etcd server/etcdserver/api/v3rpc/watch.go, minWatchProgressInterval.
 		{graduated("watch-progress-notify-interval"), duration(100 * time.Millisecond)},
 	}...)
@@ -58,7 +57,7 @@ func uncheckedFlags() []extraFlag {
 	for _, n := range []names{
 		always("auth-token"), always("cors"), always("enable-pprof"), always("initial-election-tick-advance"),
 		always("raft-read-timeout"), always("raft-write-timeout"), always("socket-reuse-address"),
-		always("socket-reuse-port"), since36("log-format"),
+		always("socket-reuse-port"), since("3.6", "log-format"),
 		graduated("bootstrap-defrag-threshold-megabytes"), graduated("compact-hash-check-time"),
 		graduated("corrupt-check-time"), graduated("downgrade-check-time"), graduated("memory-mlock"),
 		graduated(flagTracing), graduated("distributed-tracing-address"), graduated("distributed-tracing-instance-id"),
@@ -71,7 +70,7 @@ func uncheckedFlags() []extraFlag {
 
 func anyValue(string) error { return nil }
 
-func (f extraFlag) name() string { return f.names[minors-1] }
+func (f extraFlag) name() string { return f.names.name }
 
 func extraFlagNamed(name string) (extraFlag, bool) {
 	flags := extraFlags()
@@ -89,19 +88,19 @@ func IsExtraArg(name string) bool {
 }
 
 // translate returns the flags that an entry of spec.etcd.extraArgs becomes in a minor version, with their values.
-func translate(arg v1alpha1.ExtraArg, m minor) (map[string]string, error) {
+func translate(arg v1alpha1.ExtraArg, minor string) (map[string]string, error) {
 	if why := whyRefused(arg.Name); why != "" {
 		return nil, fmt.Errorf("cannot be set, because %s: remove it", why)
 	}
 	if arg.Name == flagGates {
-		return gateFlags(arg.Value, m)
+		return gateFlags(arg.Value, minor)
 	}
 	f, known := extraFlagNamed(arg.Name)
 	if !known {
 		f = extraFlag{always(arg.Name), anyValue}
 	}
-	if f.names[m] == "" {
-		return nil, notIn(m)
+	if f.names.in(minor) == "" {
+		return nil, notIn(minor)
 	}
 	if err := f.check(arg.Value); err != nil {
 		return nil, err
@@ -109,28 +108,28 @@ func translate(arg v1alpha1.ExtraArg, m minor) (map[string]string, error) {
 	if d, err := time.ParseDuration(arg.Value); arg.Name == flagMinTime && err == nil && d == 0 {
 		arg.Value = anyPings
 	}
-	return map[string]string{f.names[m]: arg.Value}, nil
+	return map[string]string{f.names.in(minor): arg.Value}, nil
 }
 
-func notIn(m minor) error {
-	return fmt.Errorf("does not exist in etcd %s: remove it, or set spec.version to a later minor version", m)
+func notIn(minor string) error {
+	return fmt.Errorf("does not exist in etcd %s: remove it, or set spec.version to a later minor version", minor)
 }
 
 // extraArgs returns the user's flags under the names of one minor. It leaves out what Validate refuses, because voters
 // without Pods start while the spec is refused.
-func extraArgs(e v1alpha1.EtcdOptions, m minor) map[string]string {
+func extraArgs(e v1alpha1.EtcdOptions, minor string) map[string]string {
 	all := map[string]string{}
 	for _, arg := range e.ExtraArgs {
-		if flags, err := translate(arg, m); err == nil {
+		if flags, err := translate(arg, minor); err == nil {
 			maps.Copy(all, flags)
 		}
 	}
 	return all
 }
 
-func (f *findings) extraArgs(args []v1alpha1.ExtraArg, m minor) {
+func (f *findings) extraArgs(args []v1alpha1.ExtraArg, minor string) {
 	for _, arg := range args {
-		if _, err := translate(arg, m); err != nil {
+		if _, err := translate(arg, minor); err != nil {
 			f.addf("spec.etcd.extraArgs["+arg.Name+"]", "%v", err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 )
 
@@ -41,8 +42,8 @@ func TestExtraArgs_PassThrough(t *testing.T) {
 
 func TestExtraArgs_RefuseWhatTheOperatorSets(t *testing.T) {
 	for _, f := range flagTable() {
-		for _, name := range f.names {
-			if name != "" && whyRefused(name) == "" && !IsExtraArg(name) {
+		for _, minor := range releases.Minors() {
+			if name := f.names.in(minor); name != "" && whyRefused(name) == "" && !IsExtraArg(name) {
 				t.Errorf("the operator sets %s: add it to refusals, or to extraFlags if it is only a default", name)
 			}
 		}

@@ -27,20 +27,20 @@ var gateFlags35 = map[string]string{
 }
 
 // gateFlags translates the user's feature gates into the flags of a minor version.
-func gateFlags(list string, m minor) (map[string]string, error) {
+func gateFlags(list, minor string) (map[string]string, error) {
 	switch {
 	case !gateList.MatchString(list):
 		return nil, fmt.Errorf("is %q: use a list such as LeaseCheckpoint=true,LeaseCheckpointPersist=true", list)
 	case ownGate.MatchString(list):
 		return nil, errors.New("has a corruption check, which the operator sets: remove it")
-	case m > etcd35:
+	case minor != "3.5":
 		return map[string]string{flagGates: list}, nil
 	}
 	flags := map[string]string{}
 	for setting := range strings.SplitSeq(list, ",") {
 		gate, value, _ := strings.Cut(setting, "=")
 		if gateFlags35[gate] == "" {
-			return nil, fmt.Errorf("has %s, which %w", gate, notIn(m))
+			return nil, fmt.Errorf("has %s, which %w", gate, notIn(minor))
 		}
 		flags[gateFlags35[gate]] = value
 	}

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -24,39 +25,35 @@ const (
 	FlagGateway = "enable-grpc-gateway"
 )
 
-// minor is an etcd minor that the flag table knows, in ascending order.
-type minor int
-
-const (
-	etcd35 minor = iota
-	etcd36
-	etcd37
-	minors
-)
-
-func (m minor) String() string { return [...]string{"3.5", "3.6", "3.7"}[m] }
-
-// minorOf is the minor of a full version number; false for one that the flag table does not know.
-func minorOf(version string) (minor, bool) {
-	for m := range minors {
-		if strings.HasPrefix(version, m.String()+".") {
-			return m, true
-		}
-	}
-	return 0, false
+// names gives a flag's name in each minor version. All were checked against the servers of 3.5.35 (etcdmain/config.go),
+// 3.6.16 and 3.7.3 (embed/config.go, AddFlags; etcdmain/config.go), because an unknown flag makes etcd exit with
+// code 2.
+type names struct {
+	name string
+	// since and until are the first and the last minor version that has the flag; empty if there is no such limit.
+	since, until string
+	// stable is the first minor version that knows it without the prefix experimental-; empty if all do.
+	stable string
 }
 
-// names holds a flag's name in each minor version; empty if the version lacks it. All were checked against the servers
-// of 3.5.35 (etcdmain/config.go), 3.6.16 and 3.7.3 (embed/config.go, AddFlags; etcdmain/config.go), because an unknown
-// flag makes etcd exit with code 2.
-type names [minors]string
-
-func always(name string) names  { return names{name, name, name} }
-func since36(name string) names { return names{"", name, name} }
-func only35(name string) names  { return names{name, "", ""} }
+func always(name string) names       { return names{name: name} }
+func since(minor, name string) names { return names{name: name, since: minor} }
+func until(minor, name string) names { return names{name: name, until: minor} }
 
 // graduated is a flag that 3.5 knows with the prefix experimental- only. (3.6 knows both names, 3.7 the new one.)
-func graduated(name string) names { return names{"experimental-" + name, name, name} }
+func graduated(name string) names { return names{name: name, stable: "3.6"} }
+
+// in returns the name in a minor version; empty if that lacks the flag.
+func (n names) in(minor string) string {
+	switch {
+	case (n.since != "" && releases.Older(minor, n.since)) || (n.until != "" && releases.Older(n.until, minor)):
+		return ""
+	case n.stable != "" && releases.Older(minor, n.stable):
+		return "experimental-" + n.name
+	default:
+		return n.name
+	}
+}
 
 // rendering is what the values of flags are made from.
 type rendering struct {
@@ -147,15 +144,15 @@ func serverFlags() []memberFlag {
 		{always("auto-compaction-mode"), func(r rendering) string { return strings.ToLower(string(r.compaction().Mode)) }},
 		{always("auto-compaction-retention"), func(r rendering) string { return r.compaction().Retention }},
 		// Every member checks it when it applies a change, so it must always be the same on all members.
-		{since36("max-learners"), fixed("1")},
-		{only35("experimental-initial-corrupt-check"), func(r rendering) string {
+		{since("3.6", "max-learners"), fixed("1")},
+		{until("3.5", "experimental-initial-corrupt-check"), func(r rendering) string {
 			if r.start.Uncompared && !r.start.ComparedLater {
 				return ""
 			}
 			return initialCheck(r.start)
 		}},
-		{only35("experimental-compact-hash-check-enabled"), fixed("true")},
-		{since36(flagGates), func(r rendering) string {
+		{until("3.5", "experimental-compact-hash-check-enabled"), fixed("true")},
+		{since("3.6", flagGates), func(r rendering) string {
 			return fmt.Sprintf("InitialCorruptCheck=%s,CompactHashCheck=true", initialCheck(r.start))
 		}},
 		// What kube-apiserver's watch cache wants; the default of 10 min lets it lag.
@@ -178,18 +175,18 @@ func args(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) []str
 }
 
 func (r rendering) args() []string {
-	m, known := minorOf(r.incarnation.Version)
-	if !known {
-		m = minors - 1
+	minor := releases.Minor(r.incarnation.Version)
+	if !releases.IsSupported(r.incarnation.Version) {
+		minor = releases.Minor(releases.Newest())
 	}
 	r.wildcard = "0.0.0.0"
 	if r.start.IPv6 {
 		r.wildcard = "::"
 	}
-	extra := extraArgs(r.etcd(), m)
+	extra := extraArgs(r.etcd(), minor)
 	var out []string
 	for _, f := range flagTable() {
-		name, value := f.names[m], f.value(r)
+		name, value := f.names.in(minor), f.value(r)
 		given, overridden := extra[name]
 		if overridden && name == flagGates {
 			extra[name] = value + "," + given

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -24,7 +25,7 @@ func withSuites(names ...string) *v1alpha1.EtcdCluster {
 
 // Each restriction adds one flag in every minor.
 func TestFlags_TLSRestrictions(t *testing.T) {
-	for _, version := range []string{"3.5.35", "3.6.16", "3.7.3"} {
+	for _, version := range releases.Tested() {
 		in := state.Incarnation{Version: version}
 		byDefault := Flags(spectest.Cluster(), in, state.Start{})
 		for want, c := range map[string]*v1alpha1.EtcdCluster{

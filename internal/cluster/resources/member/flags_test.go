@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -122,7 +123,7 @@ func TestFlags_GatewayOffByDefault(t *testing.T) {
 	for want, c := range map[string]*v1alpha1.EtcdCluster{
 		"--enable-grpc-gateway=false": spectest.Cluster(), "--enable-grpc-gateway=true": asked("true"),
 	} {
-		for _, version := range []string{"3.5.35", "3.6.16", "3.7.3"} {
+		for _, version := range releases.Tested() {
 			got := args(c, spectest.Bootstrapped(c, 0, version), state.Start{})
 			given := slices.DeleteFunc(got, func(arg string) bool { return !strings.HasPrefix(arg, "--enable-grpc-gateway") })
 			if !slices.Equal(given, []string{want}) {
@@ -157,7 +158,7 @@ func TestNoFlagIsGivenTwice(t *testing.T) {
 		all = append(all, v1alpha1.ExtraArg{Name: f.name(), Value: "1"})
 	}
 	c := spectest.Cluster(spectest.EtcdOptions(v1alpha1.EtcdOptions{ExtraArgs: all}))
-	for _, version := range []string{"3.5.35", "3.6.16", "3.7.3"} {
+	for _, version := range releases.Tested() {
 		seen := map[string]bool{}
 		for _, arg := range args(c, spectest.Bootstrapped(c, 0, version), state.Start{}) {
 			name, _, _ := strings.Cut(arg, "=")
@@ -238,19 +239,6 @@ func TestQuota(t *testing.T) {
 	} {
 		if got := QuotaBackendBytes(tc.cluster, QuotaSize(tc.cluster, state.Incarnation{})); got != tc.want {
 			t.Errorf("%s: quota is %d, want %d", name, got, tc.want)
-		}
-	}
-}
-
-func TestMinorOfAVersion(t *testing.T) {
-	for version, want := range map[string]minor{"3.5.32": etcd35, "3.6.14": etcd36, "3.7.2": etcd37, "3.7.10": etcd37} {
-		if got, known := minorOf(version); !known || got != want {
-			t.Errorf("%s is of minor %s, %t; want %s", version, got, known, want)
-		}
-	}
-	for _, version := range []string{"", "3", "3.6", "3.60.1", "3.8.0", "v3.6.16", "2.3.7"} {
-		if got, known := minorOf(version); known {
-			t.Errorf("%q was taken for minor %s", version, got)
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/window"
@@ -31,13 +32,12 @@ func (f *findings) addf(field, format string, args ...any) {
 // created, too late for immediate feedback. The version is the one to run, which the spec may leave unset. Each message
 // names the field, what is wrong, and what to do. No messages means that the spec is valid.
 func Validate(c *v1alpha1.EtcdCluster, version string) []string {
-	m, known := minorOf(version)
-	if !known {
-		return []string{fmt.Sprintf("spec.version %q is not supported: use a release of 3.5, 3.6 or 3.7", version)}
+	if !releases.IsSupported(version) {
+		return []string{fmt.Sprintf("spec.version %q is not supported: use a release of %s", version, releases.ListMinors())}
 	}
 	var f findings
 	if e := c.Spec.Etcd; e != nil {
-		f.extraArgs(e.ExtraArgs, m)
+		f.extraArgs(e.ExtraArgs, releases.Minor(version))
 		f.wholeMilliseconds("spec.etcd.heartbeatInterval", e.HeartbeatInterval)
 		f.wholeMilliseconds("spec.etcd.electionTimeout", e.ElectionTimeout)
 		f.compaction(e.AutoCompaction)

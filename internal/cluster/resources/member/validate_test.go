@@ -251,7 +251,7 @@ func TestValidateRefusesPodFields(t *testing.T) {
 }
 
 func TestValidateRefusesAnUnknownMinor(t *testing.T) {
-	expectOne(t, Validate(spectest.Cluster(), "3.8.0"), `spec.version "3.8.0"`, "3.5, 3.6 or 3.7")
+	expectOne(t, Validate(spectest.Cluster(), "3.99.0"), `spec.version "3.99.0"`, "use a release of 3.5, 3.6")
 }
 
 func TestKeepaliveMinTime_LimitedOnlyWithoutTLS(t *testing.T) {

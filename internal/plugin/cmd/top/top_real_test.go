@@ -9,11 +9,12 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
 func TestTopData_RealEtcd(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range releases.Minors() {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
 			etcd := etcdtest.Start(t, minor, t.TempDir()+"/data").Client()

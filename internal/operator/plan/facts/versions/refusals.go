@@ -60,9 +60,9 @@ func UpgradeRefusal(c *state.Cluster) *reasons.Problem {
 	case clusterVersionLags(c):
 		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd's cluster version %s to catch up "+
 			"with its members", wanted, current)
-	case NextMinor(current+".0") != releases.Minor(wanted) && current != releases.Minor(wanted):
+	case releases.NextMinor(current+".0") != releases.Minor(wanted) && current != releases.Minor(wanted):
 		return Refusal(wanted, fmt.Sprintf("the cluster is at etcd %s, and minor versions cannot be skipped", current),
-			reasons.UpgradeToMinorFirst.With(NextMinor(current+".0")))
+			reasons.UpgradeToMinorFirst.With(releases.NextMinor(current+".0")))
 	case missingMinPatch(wanted) != "":
 		return Refusal(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", missingMinPatch(wanted)),
 			reasons.UseThatReleaseOrLater)
@@ -124,7 +124,7 @@ func RevertRefusal(c *state.Cluster, has string) *reasons.Problem {
 	switch {
 	case current == "":
 		return waits("for etcd to report its cluster version")
-	case NextMinor(wanted) != releases.Minor(has):
+	case releases.NextMinor(wanted) != releases.Minor(has):
 		return skipRefusal(wanted, has)
 	case current != releases.Minor(wanted) && c.DowngradeTarget() == "" && DowngradeRefusal(c) != nil:
 		return DowngradeRefusal(c)
@@ -155,7 +155,7 @@ func DowngradeRefusal(c *state.Cluster) *reasons.Problem {
 	}
 	why := WhyMinorMustWait(c)
 	for _, m := range c.Members {
-		if has := OfMember(m); releases.Older(NextMinor(wanted)+".999999", has) { // an upgrade was interrupted
+		if has := OfMember(m); releases.Older(releases.NextMinor(wanted)+".999999", has) { // an upgrade was interrupted
 			return skipRefusal(wanted, has)
 		}
 		if why == "" && releases.Minor(OfMember(m)) != c.Etcd.ClusterVersion {

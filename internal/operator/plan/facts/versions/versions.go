@@ -4,8 +4,6 @@ package versions
 import (
 	"slices"
 
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -90,10 +88,10 @@ func mayRevertTo(c *state.Cluster, last string) bool {
 	switch {
 	case releases.Minor(c.Latch.Version) != wanted:
 		return false
-	case NextMinor(last) == wanted:
+	case releases.NextMinor(last) == wanted:
 		return MemberWithOldLog(c) == ""
 	default:
-		return NextMinor(c.Version()) == releases.Minor(last) && (known == wanted || known == "")
+		return releases.NextMinor(c.Version()) == releases.Minor(last) && (known == wanted || known == "")
 	}
 }
 
@@ -155,15 +153,6 @@ func LowestRunning(c *state.Cluster) string {
 		}
 	}
 	return lowest
-}
-
-// NextMinor is the minor after a version's: "3.7" after "3.6.16"; empty for what is no version.
-func NextMinor(v string) string {
-	parsed, err := version.ParseGeneric(v)
-	if err != nil {
-		return ""
-	}
-	return version.MajorMinor(parsed.Major(), parsed.Minor()+1).String()
 }
 
 // missingMinPatch is the oldest release of its minor that may be upgraded, when the version is older than that.

@@ -16,7 +16,6 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
-	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 )
 
 // slowStart is how long an autoscaler may take to add a node, or a cloud to attach a disk.
@@ -86,7 +85,7 @@ func cannotGoBack(c *state.Cluster, m state.Member) bool {
 	proven := member.AsProven(c)
 	had, has := memoryLimitOf(proven), memoryLimitOf(c)
 	return (m.Pod.LastExit.OOMKilled && c.Latch.Canaries.Rescued && had > 0 && (has == 0 || has > had)) ||
-		(c.VoterCount() == 1 && !m.Learner && versions.NextMinor(proven.Version()) == releases.Minor(m.Pod.Version))
+		(c.VoterCount() == 1 && !m.Learner && releases.NextMinor(proven.Version()) == releases.Minor(m.Pod.Version))
 }
 
 func memoryLimitOf(c *state.Cluster) int64 {

@@ -53,7 +53,7 @@ func cancelDowngrade(w *planner.Planner, why string) {
 // mayDowngrade reports whether the spec asks for one minor version below the cluster version, and nothing blocks that.
 func mayDowngrade(c *state.Cluster) bool {
 	return c.Object.Spec.Version != nil && c.Etcd.ClusterVersion != "" &&
-		versions.NextMinor(c.Version()) == c.Etcd.ClusterVersion && versions.DowngradeRefusal(c) == nil &&
+		releases.NextMinor(c.Version()) == c.Etcd.ClusterVersion && versions.DowngradeRefusal(c) == nil &&
 		whyJoinNeeded(c) == ""
 }
 

@@ -128,7 +128,7 @@ func tooOld(p state.Pod) bool {
 	if p.LastExit == nil {
 		return false
 	}
-	words, minor := p.LastExit.Message, versions.NextMinor(p.Version)
+	words, minor := p.LastExit.Message, releases.NextMinor(p.Version)
 	ofAnotherMinor := slices.ContainsFunc(strings.Split(words, "\n"), func(line string) bool {
 		ran := etcdlog.Parse(line).Get("current-server-version")
 		return ran != "" && releases.Minor(ran) != releases.Minor(p.Version)
@@ -148,7 +148,7 @@ func correctVersion(w *planner.Planner) {
 		if p == nil || p.Running || !tooOld(*p) {
 			continue
 		}
-		switch later := versions.NextMinor(p.Version); {
+		switch later := releases.NextMinor(p.Version); {
 		case later != releases.Minor(wanted):
 			w.Report(reasons.Wait(v1alpha1.ReasonVersionRefused,
 				fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s", wanted, m.Name, later)).
@@ -164,7 +164,7 @@ func correctVersion(w *planner.Planner) {
 			what := fmt.Sprintf("etcd %s cannot start on the data of %s, which is from a later minor version", p.Version, m.Name)
 			w.Report(reasons.VersionTooOld.With(what).Do(advice))
 			w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Suggest(advice))
-		case versions.NextMinor(m.Volume.Version) == later:
+		case releases.NextMinor(m.Volume.Version) == later:
 			w.Ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
 		}
 	}
