@@ -6,7 +6,7 @@ SHELL := $(if $(SUDO_UID),hack/make/sudo-shell.sh,/bin/bash) -euo pipefail
 .DEFAULT_GOAL := help
 
 # `make help` prints the comment after "##" on a target's line, and the "## NAME: text" line above a variable.
-# With "#-" instead, only `make help WHAT=all` lists the target.
+# With "#-" instead, only `make help WHAT=all` lists the target or the variable.
 ## WHAT: A variant of test, e2e, chaos or bench. make e2e WHAT=vault is the same as make e2e-vault
 WHAT :=
 ## IMG: The operator's image (default quorate.dev/quorate:dev)
@@ -21,9 +21,9 @@ VERSION ?= $(shell hack/make/version.sh)
 REVISION = $(shell { git tag --points-at HEAD | grep -Fx -e '$(VERSION)' || git rev-parse --short=12 HEAD; } 2>/dev/null || echo main)
 
 # The cache is outside the checkout and keyed by version, so a fresh clone does not build everything again.
-## QUORATE_CACHE: Where built tools and Kubernetes are kept (default ~/.cache/quorate)
+#- QUORATE_CACHE: Where built tools and Kubernetes are kept (default ~/.cache/quorate)
 QUORATE_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/quorate
-## QUORATE_KUBE_DIR: Where the local Kubernetes keeps its state (default /var/lib/quorate-kube)
+#- QUORATE_KUBE_DIR: Where the local Kubernetes keeps its state (default /var/lib/quorate-kube)
 QUORATE_KUBE_DIR ?= /var/lib/quorate-kube
 # The second local Kubernetes, which e2e-full uses for its serial tests.
 SERIAL_KUBE_DIR := $(QUORATE_KUBE_DIR)-serial
@@ -57,7 +57,7 @@ endif
 ##@ General
 
 .PHONY: help
-help: ## Show this help; WHAT=all also describes the variants and the rarely used targets
+help: ## Show this help; WHAT=all also describes the variants, and the rarely used targets and variables
 	@awk -v all=$(filter all,$(WHAT)) 'BEGIN {FS = ":.*#[#-] "; printf "Usage: make TARGET [VARIABLE=VALUE]\n"} \
 		!listing && /^(test|e2e|chaos|bench)-[a-z]+:.*#- / {split($$1, name, "-"); variants[name[1]] = variants[name[1]] "|" name[2]} \
 		!listing {next} \
@@ -65,8 +65,8 @@ help: ## Show this help; WHAT=all also describes the variants and the rarely use
 		/^[a-z0-9-]+:.*## / || all && /^[a-z0-9-]+:.*#- / {printf "  %-18s %s\n", $$1, $$2; \
 			if ($$1 in variants) printf "  %-18s WHAT=%s\n", "", substr(variants[$$1], 2)}' \
 		$(MAKEFILE_LIST) listing=1 $(MAKEFILE_LIST)
-	@awk 'BEGIN {printf "\nVariables\n"} \
-		/^## [A-Z_]+: / {printf "  %-18s %s\n", substr($$2, 1, length($$2) - 1), substr($$0, length($$2) + 5)}' $(MAKEFILE_LIST)
+	@awk -v all=$(filter all,$(WHAT)) 'BEGIN {printf "\nVariables%s\n", all ? "" : " (WHAT=all lists the others)"} \
+		/^## [A-Z_]+: / || all && /^#- [A-Z_]+: / {printf "  %-18s %s\n", substr($$2, 1, length($$2) - 1), substr($$0, length($$2) + 5)}' $(MAKEFILE_LIST)
 
 # tools.mk comes first: the other files name its tools as prerequisites.
 include $(addprefix hack/make/,tools.mk develop.mk test.mk sim.mk chaos.mk bench.mk kube.mk deploy.mk site.mk)

@@ -2,24 +2,24 @@
 
 ##@ Release
 
-## TOOLCHAIN: "release" downloads and uses the Go patch that the Dockerfile names, instead of the installed Go
+#- TOOLCHAIN: "release" downloads and uses the Go patch that the Dockerfile names, instead of the installed Go
 ifeq ($(TOOLCHAIN),release)
 export GOTOOLCHAIN := go$(shell sed -n 's/^FROM .* golang:\([0-9.]*\) .*/\1/p' Dockerfile)
 endif
-## ARCHITECTURES: The architectures of a release's image (default: amd64 arm64)
+#- ARCHITECTURES: The architectures of a release's image (default: amd64 arm64)
 ARCHITECTURES ?= amd64 arm64
-## PLATFORMS: The platforms of a release's kubectl plugin, such as linux-amd64 (default: all six)
+#- PLATFORMS: The platforms of a release's kubectl plugin, such as linux-amd64 (default: all six)
 PLATFORMS ?= $(foreach system,linux darwin windows,$(system)-amd64 $(system)-arm64)
-## DIST_DIR: Where dist writes the release (default dist)
+#- DIST_DIR: Where dist writes the release (default dist)
 DIST_DIR ?= dist
 WORK := bin/dist
 CHART_VERSION = $(patsubst v%,%,$(VERSION))
 ## REGISTRY: Where publish pushes the release
 REGISTRY ?=
-## CHARTS: Where publish pushes the charts quorate and etcd-cluster (default: REGISTRY/charts, or REGISTRY on Docker Hub)
+#- CHARTS: Where publish pushes the charts quorate and etcd-cluster (default: REGISTRY/charts, or REGISTRY on Docker Hub)
 # Docker Hub has no nested repositories, so the chart shares the image's. Their tags differ: 0.2.0 and v0.2.0.
 CHARTS ?= $(REGISTRY)$(if $(filter docker.io/% index.docker.io/% registry-1.docker.io/%,$(REGISTRY)),,/charts)
-## SIGN: The cosign key that publish signs with, or "keyless" to sign as the logged-in identity
+#- SIGN: The cosign key that publish signs with, or "keyless" to sign as the logged-in identity
 SIGN ?=
 # The files name no services: without them cosign would ask Sigstore's public ones, which only SIGN=keyless means to do.
 signer = $(if $(filter keyless,$(SIGN)),,--key '$(SIGN)' --signing-config hack/dist/cosign/signing-config.json \
@@ -138,7 +138,7 @@ quickstart-operator:
 	bin/release publish --image $(WORK)/image.tar --out $(WORK)/published
 	$(MAKE) --no-print-directory deploy IMG=$$(cat $(WORK)/published)
 
-## SINCE: The release that notes compares with (default: the previous tag)
+#- SINCE: The release that notes compares with (default: the previous tag)
 SINCE ?= $(shell git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)
 
 .PHONY: notes

@@ -4,15 +4,15 @@
 FOR ?= $(if $(filter chaos-life,$@),90m,10m)
 ## SEED: The seed of the first chaos plan, to repeat a run (default: random)
 SEED ?=
-## MUTANTS: "no" makes chaos skip the operators with deliberate bugs
+#- MUTANTS: "no" makes chaos skip the operators with deliberate bugs
 MUTANTS ?= $(LIES)
-## LIES: An alias of MUTANTS
+#- LIES: An alias of MUTANTS
 LIES ?=
-## FAULTS: The faults that chaos WHAT=unhealed injects, such as "process-frozen node-gone" (default: all)
+#- FAULTS: The faults that chaos WHAT=unhealed injects, such as "process-frozen node-gone" (default: all)
 FAULTS ?=
-## DISASTERS: How many times chaos loses a majority for good (default 7, one of each kind)
+#- DISASTERS: How many times chaos loses a majority for good (default 7, one of each kind)
 DISASTERS ?= 7
-## DATA: The size of the database in chaos WHAT=large (default 2Gi)
+#- DATA: The size of the database in chaos WHAT=large (default 2Gi)
 DATA ?= 2Gi
 
 .PHONY: chaos chaos-default

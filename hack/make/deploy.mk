@@ -2,10 +2,10 @@
 
 ## NAMESPACES: The namespaces that deploy restricts the operator to, such as a,b (default: all)
 NAMESPACES ?=
-## ARCH: The architecture of the image, amd64 or arm64 (default: this machine's)
+#- ARCH: The architecture of the image, amd64 or arm64 (default: this machine's)
 ARCH ?= $(shell go env GOARCH)
 ## CONFIRM: "yes" confirms uninstall-crds
-## WAIT: "no" makes deploy return before the operator is ready
+#- WAIT: "no" makes deploy return before the operator is ready
 WAIT ?=
 
 comma := ,

@@ -1,22 +1,22 @@
 ##@ Local Kubernetes
 
-## ETCD: The etcd releases in the local Kubernetes: all (the default), default, newest, or a list such as 3.6.18,3.7.5
+#- ETCD: The etcd releases in the local Kubernetes: all (the default), default, newest, or a list such as 3.6.18,3.7.5
 ETCD ?= all
 ## KUBERNETES: The minor version of the local Kubernetes: 1.37, 1.34, 1.33 or 1.31 (default: the newest; for demo and test, the quickest to get)
 KUBERNETES ?=
-## DNS_CACHE: Seconds for which the local Kubernetes caches DNS answers (default: 30 for e2e, bench and chaos, otherwise 1)
+#- DNS_CACHE: Seconds for which the local Kubernetes caches DNS answers (default: 30 for e2e, bench and chaos, otherwise 1)
 DNS_CACHE ?=
-## IP_FAMILY: The only IP family of a new local Kubernetes: ipv4 (the default) or ipv6
+#- IP_FAMILY: The only IP family of a new local Kubernetes: ipv4 (the default) or ipv6
 IP_FAMILY ?=
-## BINARIES: Where Kubernetes comes from: source (compiled), conda (conda-forge), or official (downloaded, like etcd and CoreDNS)
+#- BINARIES: Where Kubernetes comes from: source (compiled), conda (conda-forge), or official (downloaded, like etcd and CoreDNS)
 BINARIES ?=
-## BINARIES_MIRROR: The URL of a mirror that serves those releases below the names of their hosts
+#- BINARIES_MIRROR: The URL of a mirror that serves those releases below the names of their hosts
 BINARIES_MIRROR ?=
-## QUICK: "yes" makes kube-up choose Kubernetes like demo and test, which prefer conda-forge to compiling
+#- QUICK: "yes" makes kube-up choose Kubernetes like demo and test, which prefer conda-forge to compiling
 QUICK ?=
-## TIMEOUT_SCALE: Multiplies the timeouts of the local Kubernetes, deploy and demo, such as 5 on a slow machine (default 1)
+#- TIMEOUT_SCALE: Multiplies the timeouts of the local Kubernetes, deploy and demo, such as 5 on a slow machine (default 1)
 TIMEOUT_SCALE ?=
-## CHECK_FIREWALL: "no" lets demo start although the host's firewall seems to drop the nodes' packets
+#- CHECK_FIREWALL: "no" lets demo start although the host's firewall seems to drop the nodes' packets
 export KUBERNETES BINARIES BINARIES_MIRROR TIMEOUT_SCALE
 
 # A number of seconds times TIMEOUT_SCALE, as a duration. It accepts the same values as hack/kube.

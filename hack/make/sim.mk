@@ -1,6 +1,6 @@
 ##@ Simulation
 
-## SIM_RUNS: How many fixed schedules sim plays (default 400; with fewer, it does not check their coverage)
+#- SIM_RUNS: How many fixed schedules sim plays (default 400; with fewer, it does not check their coverage)
 
 .PHONY: sim
 sim: ## Play the fixed and stored fault schedules, check their coverage, and check that every mutant is caught

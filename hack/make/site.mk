@@ -1,6 +1,6 @@
 ##@ Website
 
-## SITE_URL: Where the website is published (default: the GitHub Pages address of the repository)
+#- SITE_URL: Where the website is published (default: the GitHub Pages address of the repository)
 SITE_URL ?= $(shell sed -E 's|//github.com/([^/]+)/|//\1.github.io/|' <<< '$(SOURCE)')
 
 SITE_TOOLS := $(QUORATE_CACHE)/tools/mkdocs-$(firstword $(shell cksum hack/site/environment.yaml))

@@ -1,12 +1,12 @@
 ##@ Tests
 
-## PACKAGES: What coverage tests and measures, such as "./internal/archive ./cmd/quorate-archive" (default: the product)
+#- PACKAGES: What coverage tests and measures, such as "./internal/archive ./cmd/quorate-archive" (default: the product)
 PACKAGES ?= $(PRODUCT_PACKAGES)
-## PART: The part of e2e-full to run, such as 1/3 (default: all)
+#- PART: The part of e2e-full to run, such as 1/3 (default: all)
 PART ?=
-## RACE: "all" makes race test every package
+#- RACE: "all" makes race test every package
 RACE ?=
-## SEQUENCES: How many sequences conformance runs for each etcd version (default 20)
+#- SEQUENCES: How many sequences conformance runs for each etcd version (default 20)
 ## TEST_ETCD: The minor version of etcd that tests and benchmarks run, such as 3.6 (default: the operator's default)
 TEST_ETCD ?=
 export TEST_ETCD

@@ -1,6 +1,7 @@
 package workflows
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -25,6 +26,19 @@ func TestMake_ReleasedTargetsExist(t *testing.T) {
 func TestMake_HelpIsShort(t *testing.T) {
 	if listed := targets(t); len(listed) > 32 {
 		t.Errorf("make help lists %d targets: describe variants and rare ones with #- instead of ##", len(listed))
+	}
+}
+
+func TestMake_HelpShowsRareVariablesOnRequest(t *testing.T) {
+	variable := regexp.MustCompile(`(?m)^  [A-Z_]+ `)
+	short, all := runMake(t, "help"), runMake(t, "help", "WHAT=all")
+	if n := len(variable.FindAllString(short, -1)); n > 12 || !strings.Contains(short, "\n  PROVIDER ") {
+		t.Errorf("make help lists %d variables: describe rare ones with #- instead of ##\n%s", n, short)
+	}
+	for _, name := range []string{"PROVIDER", "BINARIES_MIRROR"} {
+		if !strings.Contains(all, "\n  "+name+" ") {
+			t.Errorf("make help WHAT=all does not list %s", name)
+		}
 	}
 }
 
