@@ -26,7 +26,7 @@ var mergedPages = map[string]string{
 	"move-namespace":       "clone/move-a-cluster",
 	"network-details":      "network/all-connections",
 	"object-storage":       "storage-providers/back-up-to-minio",
-	"operator-permissions": "namespaces-and-rights/review-the-operators-permissions",
+	"operator-permissions": "namespaces-and-rights/answer-a-security-review",
 	"own-certificates":     "issuers/your-own-certificates",
 	"plain-text":           "tls/clients-without-certificates",
 	"platform-differences": "platforms/other-platforms",
