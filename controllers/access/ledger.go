@@ -1,7 +1,6 @@
 package access
 
 import (
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -51,9 +50,7 @@ func (l *Ledger) entry(c *v1alpha1.EtcdCluster) entry {
 	}
 	e := entry{Authentication: authentication(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
 	e.Users = c.Status.Users.DeepCopy()
-	e.HasRestrictedUsers = slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool {
-		return w.Reason == reasons.PrefixNotEnforced.Reason
-	})
+	e.HasRestrictedUsers = state.RememberedBy(c).PrefixNotEnforced
 	return e
 }
 

@@ -112,10 +112,10 @@ func TestWaitOn_WrappedAdvice(t *testing.T) {
 func TestMayBeAbout(t *testing.T) {
 	t.Parallel()
 	w := Waits(time.Now(), Problems{ImageNotFound.About("etcd:a")}, nil)[0]
-	if !MayBeAbout(w, "etcd:a") || MayBeAbout(w, "etcd:b") || OfWait(w).Subject != "etcd:a" {
+	if p := OfWait(w); !p.MayBeAbout("etcd:a") || p.MayBeAbout("etcd:b") || p.Subject != "etcd:a" {
 		t.Errorf("the subject is %v", w.Subject)
 	}
-	if w.Subject = nil; !MayBeAbout(w, "etcd:b") {
+	if w.Subject = nil; !OfWait(w).MayBeAbout("etcd:b") {
 		t.Error("a wait from an earlier release is dropped")
 	}
 }

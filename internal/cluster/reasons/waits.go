@@ -53,10 +53,8 @@ func OfWait(w v1alpha1.Wait) Problem {
 	return p
 }
 
-// MayBeAbout reports whether the wait has this subject, or has none because an earlier release wrote it.
-func MayBeAbout(w v1alpha1.Wait, subject string) bool {
-	return ptr.Deref(w.Subject, subject) == subject
-}
+// MayBeAbout reports whether the problem has this subject, or has none because an earlier release reported it.
+func (p Problem) MayBeAbout(subject string) bool { return p.Subject == subject || p.Subject == "" }
 
 // same reports whether both describe the same problem, regardless of the members.
 func same(a, b v1alpha1.Wait) bool {

@@ -9,7 +9,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // How much of its quota a database without etcd.autoCompaction may use before the status mentions it, and before that
@@ -28,8 +27,7 @@ const (
 
 // AlmostFull reports whether the member's data is near its quota.
 func (c *Cluster) AlmostFull(m Member) bool {
-	return m.UsesQuota(AlmostFullPercent) ||
-		(m.UsesQuota(roomAgainPercent) && c.Reported(reasons.DatabaseAlmostFull.Reason) != nil)
+	return m.UsesQuota(AlmostFullPercent) || (m.UsesQuota(roomAgainPercent) && c.Remembered().AlmostFull)
 }
 
 // UsesQuota reports whether the member's data, including its history, takes at least this percentage of its quota.

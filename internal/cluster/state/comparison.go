@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
@@ -121,6 +120,3 @@ func RevisionsConflict(members []Member) bool {
 func RevisionsDiffer(members []Member) bool {
 	return slices.ContainsFunc(members, func(m Member) bool { return m.Probe.Revision != members[0].Probe.Revision })
 }
-
-// DifferenceReported reports whether the status says that the hashes differ. That outlasts a restart of the operator.
-func (c *Cluster) DifferenceReported() bool { return c.Reported(reasons.HashesDiffer.Reason) != nil }

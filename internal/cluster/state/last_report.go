@@ -1,13 +1,15 @@
 package state
 
 import (
-	"slices"
+	"cmp"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // LastReport is what observation and planning read from the EtcdCluster's status. The status outlives the operator's
@@ -25,9 +27,6 @@ type LastReport struct {
 	Down bool
 	// Current means that the status describes the current generation of the spec.
 	Current bool
-	// Waits keep causes that Kubernetes shows only at times, such as an OOM kill or a refused Pod, and when their grace
-	// periods began.
-	Waits []v1alpha1.Wait
 	// Members tell a restarted operator why a member is avoided as slow, and name those of which nothing is left.
 	Members []v1alpha1.MemberStatus
 	// Archive is the cluster's EtcdArchive. A recovery lists it as an unknown source if it no longer exists.
@@ -36,14 +35,14 @@ type LastReport struct {
 	QuorumLoss *v1alpha1.QuorumLossStatus
 }
 
-// LastReport returns what the operator last wrote to the status. Nothing else in a decision may read the status.
+// LastReport returns what the operator last wrote to the status. A decision reads the status only through this and
+// Remembered.
 func (c *Cluster) LastReport() LastReport {
 	s := &c.Object.Status
 	last := LastReport{
 		HasEndpoints: len(s.Endpoints) > 0,
 		Ready:        meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady),
 		Current:      ptr.Deref(s.ObservedGeneration, 0) == c.Object.Generation,
-		Waits:        s.Waits,
 		Members:      s.Members,
 		Archive:      ptr.Deref(s.Archive, ""),
 		QuorumLoss:   s.QuorumLoss,
@@ -57,11 +56,118 @@ func (c *Cluster) LastReport() LastReport {
 	return last
 }
 
-// Reported returns the first entry of status.waits with this reason; nil if there is none.
-func (c *Cluster) Reported(reason string) *v1alpha1.Wait {
-	waits := c.LastReport().Waits
-	if i := slices.IndexFunc(waits, func(w v1alpha1.Wait) bool { return w.Reason == reason }); i >= 0 {
-		return &waits[i]
+// Remembered is what decisions recall from status.waits: causes that Kubernetes or etcd show only at times, and when
+// they began. The reasons that are decoded here are a stored format, and TestRemembered_RoundTrip pins each field.
+// These times come from the clock of an earlier process, so none may decide that a member is removed.
+type Remembered struct {
+	// MemberProblems are the problems of each member, by its name.
+	MemberProblems map[string][]MemberProblem
+	// OOMKills are the kills that are still reported.
+	OOMKills []ReportedKill
+	// PodRefusal is why admission refuses a request that it might accept for a different Pod.
+	PodRefusal *reasons.Problem
+	// FullNodes are the inspections that do not fit on their nodes. The subject is the PVC.
+	FullNodes reasons.Problems
+	// UnmanagedVoters were added by hand, and count toward a quorum that is lost.
+	UnmanagedVoters []UnmanagedMember
+	// HashesDiffer means that the members have different data, and no comparison has disproved that since.
+	HashesDiffer bool
+	// PrefixNotEnforced means that etcd has restricted users, in a release that lets them read other keys.
+	PrefixNotEnforced bool
+
+	// AlmostFull and HistoryGrowing are the warnings about the database quota, and FullAt is their forecast.
+	AlmostFull, HistoryGrowing bool
+	FullAt                     time.Time
+	// ExpansionFailingSince is when the storage provider first failed to expand a volume.
+	ExpansionFailingSince time.Time
+	// ExpansionFailed means that the operator no longer expects a volume to be expanded, and has asked for help.
+	ExpansionFailed bool
+
+	// AwaitedSince is when the operator began to wait for a member. AwaitedWithDeadline means that the wait has an end.
+	AwaitedSince        time.Time
+	AwaitedWithDeadline bool
+
+	// NoProgressSince is when a cluster that is reported as stalled last made progress.
+	NoProgressSince time.Time
+	// StallCauses are the known problems that can keep a change from finishing.
+	StallCauses []StallCause
+}
+
+// MemberProblem is a member's problem, and whether it requires action.
+type MemberProblem struct {
+	Problem reasons.Problem
+	Due     bool
+}
+
+// ReportedKill is an OOM kill. Subject is that of reasons.OOMKill, and so stands for the memory limit.
+type ReportedKill struct {
+	Member, Subject string
+	At              time.Time
+}
+
+// StallCause is the reason of a problem, and whether it requires action or may still clear by itself.
+type StallCause struct {
+	Reason string
+	Due    bool
+}
+
+// Remembered returns what the cluster's status remembers.
+func (c *Cluster) Remembered() Remembered { return RememberedBy(c.Object) }
+
+// RememberedBy decodes status.waits. Nothing else in a decision may read that list, which is written for people.
+func RememberedBy(obj *v1alpha1.EtcdCluster) Remembered {
+	var r Remembered
+	for _, w := range obj.Status.Waits {
+		r.addByReason(w)
+		r.addByMember(w)
+		if r.PodRefusal == nil && reasons.RefusesPod(w) {
+			r.PodRefusal = new(reasons.OfWait(w))
+		}
+		if w.Reason != reasons.NoProgress.Reason && !reasons.Of(w.Reason).Advisory {
+			r.StallCauses = append(r.StallCauses, StallCause{Reason: w.Reason, Due: reasons.Due(w)})
+		}
 	}
-	return nil
+	return r
+}
+
+func (r *Remembered) addByReason(w v1alpha1.Wait) {
+	since, deadline := ptr.Deref(w.Since, metav1.Time{}).Time, ptr.Deref(w.Deadline, metav1.Time{}).Time
+	switch w.Reason {
+	case reasons.RecentOOMKill.Reason, reasons.OutOfMemory.Reason:
+		for _, member := range w.Members {
+			r.OOMKills = append(r.OOMKills, ReportedKill{Member: member, Subject: ptr.Deref(w.Subject, ""), At: since})
+		}
+	case reasons.NodeFull.Reason:
+		r.FullNodes = append(r.FullNodes, reasons.OfWait(w))
+	case reasons.UnmanagedMember.Reason:
+		r.UnmanagedVoters = append(r.UnmanagedVoters, DecodeUnmanaged(ptr.Deref(w.Subject, ""))...)
+	case reasons.HashesDiffer.Reason:
+		r.HashesDiffer = true
+	case reasons.PrefixNotEnforced.Reason:
+		r.PrefixNotEnforced = true
+	case reasons.DatabaseAlmostFull.Reason:
+		r.AlmostFull, r.FullAt = true, deadline
+	case reasons.HistoryGrowing.Reason:
+		r.HistoryGrowing, r.FullAt = true, deadline
+	case reasons.GrowthRefused.Reason:
+		r.ExpansionFailingSince = cmp.Or(r.ExpansionFailingSince, since)
+		r.ExpansionFailed = r.ExpansionFailed || reasons.Due(w)
+	case reasons.VolumeNotExpanded.Reason:
+		r.ExpansionFailed = r.ExpansionFailed || reasons.Due(w)
+	case reasons.AwaitedMember.Reason:
+		r.AwaitedSince = cmp.Or(r.AwaitedSince, since)
+		r.AwaitedWithDeadline = r.AwaitedWithDeadline || !deadline.IsZero()
+	case reasons.NoProgress.Reason:
+		r.NoProgressSince = since
+	}
+}
+
+func (r *Remembered) addByMember(w v1alpha1.Wait) {
+	for _, member := range w.Members {
+		if r.MemberProblems == nil {
+			r.MemberProblems = map[string][]MemberProblem{}
+		}
+		reported := MemberProblem{Problem: reasons.OfWait(w).Of(member), Due: reasons.Due(w)}
+		r.MemberProblems[member] = append(r.MemberProblems[member], reported)
+	}
 }

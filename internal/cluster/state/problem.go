@@ -2,11 +2,9 @@ package state
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
@@ -55,14 +53,13 @@ const steadyRunTime = 30 * time.Second
 // The kubelet shows a cause only at times: not while it restarts the container, and not between image pulls.
 // Invariant: a cause stays until the container runs steadily, the spec changes, or the kubelet names another cause.
 func (c *Cluster) LingeringProblems(m Member) []reasons.Problem {
-	last := c.LastReport()
-	if !last.Current || c.Hibernated() {
+	if !c.LastReport().Current || c.Hibernated() {
 		return nil
 	}
 	var list []reasons.Problem
-	for _, w := range last.Waits {
-		if slices.Contains(w.Members, m.Name) && m.mayStillHave(w) {
-			list = append(list, reasons.OfWait(w).Of(m.Name))
+	for _, w := range c.Remembered().MemberProblems[m.Name] {
+		if m.mayStillHave(w) {
+			list = append(list, w.Problem)
 		}
 	}
 	return list
@@ -70,16 +67,16 @@ func (c *Cluster) LingeringProblems(m Member) []reasons.Problem {
 
 // mayStillHave reports whether the member is between two attempts to run, so that its Pod shows neither a cause nor
 // that the problem is gone.
-func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
+func (m *Member) mayStillHave(w MemberProblem) bool {
 	switch p := m.Pod; {
 	case p != nil && p.Problem != nil && !p.Problem.Vague:
 		return false
-	case reasons.AboutImage(w.Reason): // recreating the Pod does not fix an image pull
-		return p == nil || (!p.Running && reasons.MayBeAbout(w, p.Image))
+	case reasons.AboutImage(w.Problem.Reason): // recreating the Pod does not fix an image pull
+		return p == nil || (!p.Running && w.Problem.MayBeAbout(p.Image))
 	case p == nil, p.Terminating, p.Finished, p.Problem != nil, p.LastExit == nil:
 		return false
 	case p.Running:
-		return p.RunningFor < steadyRunTime && p.LastExit.Code != 0 && (m.Health != Healthy || reasons.Due(w))
+		return p.RunningFor < steadyRunTime && p.LastExit.Code != 0 && (m.Health != Healthy || w.Due)
 	default:
 		return true
 	}

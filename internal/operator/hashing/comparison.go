@@ -39,7 +39,7 @@ func (s *Scheduler) decideComparison(c *state.Cluster, read Readings) {
 		s.dueSince = time.Time{}
 	}
 	if s.dueSince.IsZero() {
-		s.suspected = c.DifferenceReported() || s.sampleDiffers(c, healthy, read.Operation(sampleKey))
+		s.suspected = c.Remembered().HashesDiffer || s.sampleDiffers(c, healthy, read.Operation(sampleKey))
 		if s.suspected || s.takeTurn(c, healthy[0], read) {
 			s.dueSince = c.Now
 			clear(s.results)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -80,10 +79,5 @@ func (o *Observer) readFill(c *state.Cluster) {
 	if !c.AlmostFull(fullest) {
 		return
 	}
-	var reported time.Time
-	w := cmp.Or(c.Reported(reasons.DatabaseAlmostFull.Reason), c.Reported(reasons.HistoryGrowing.Reason))
-	if w != nil && w.Deadline != nil {
-		reported = w.Deadline.Time
-	}
-	c.Etcd.FullAt = f.fullAt(c.Now, reported)
+	c.Etcd.FullAt = f.fullAt(c.Now, c.Remembered().FullAt)
 }

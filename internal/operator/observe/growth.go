@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -59,7 +58,7 @@ func (r revisionMark) resetIfStale(c *state.Cluster, p state.Probe) revisionMark
 	if r.cluster != p.ClusterID || c.Now.Sub(r.checked) > compactionLag {
 		r = revisionMark{
 			cluster: p.ClusterID, revision: p.Revision, set: c.Now, lag: compactionLag,
-			missed: c.Reported(reasons.HistoryGrowing.Reason) != nil,
+			missed: c.Remembered().HistoryGrowing,
 		}
 	}
 	r.checked = c.Now

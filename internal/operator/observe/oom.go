@@ -1,10 +1,7 @@
 package observe
 
 import (
-	"slices"
 	"time"
-
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -57,14 +54,10 @@ func sameMemory(a, b reasons.Memory) bool {
 // reportedKills are the kills in the status that still apply, so that restarting the operator withdraws no warning.
 func reportedKills(c *state.Cluster) map[string]state.OOMKill {
 	kills := map[string]state.OOMKill{}
-	for _, w := range c.LastReport().Waits {
-		if w.Since == nil || (w.Reason != reasons.RecentOOMKill.Reason && w.Reason != reasons.OutOfMemory.Reason) {
-			continue
-		}
+	for _, kill := range c.Remembered().OOMKills {
 		for _, m := range c.Members {
-			if m.Pod != nil && slices.Contains(w.Members, m.Name) &&
-				ptr.Deref(w.Subject, "") == reasons.OOMKill(m.Pod.Memory.Limit).Subject {
-				kills[m.Name] = state.OOMKill{At: w.Since.Time, Memory: m.Pod.Memory}
+			if m.Name == kill.Member && m.Pod != nil && kill.Subject == reasons.OOMKill(m.Pod.Memory.Limit).Subject {
+				kills[m.Name] = state.OOMKill{At: kill.At, Memory: m.Pod.Memory}
 			}
 		}
 	}

@@ -10,7 +10,6 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -55,8 +54,8 @@ func (p progress) resetIfStable(c *state.Cluster, resting bool) progress {
 		return p
 	}
 	ready := progress{at: c.Now}
-	for _, w := range c.LastReport().Waits {
-		ready.background = append(ready.background, w.Reason)
+	for _, cause := range c.Remembered().StallCauses {
+		ready.background = append(ready.background, cause.Reason)
 	}
 	return ready
 }
@@ -64,9 +63,8 @@ func (p progress) resetIfStable(c *state.Cluster, resting bool) progress {
 // addObservation updates the progress. The timeout does not run while the status names a known cause and asks for
 // action, so that the fix has the full time to take effect.
 func (p progress) addObservation(c *state.Cluster) progress {
-	last := c.LastReport()
 	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // maybe not Ready
-	if resting || last.Ready {
+	if resting || c.LastReport().Ready {
 		return p.resetIfStable(c, resting)
 	}
 	first := p.at.IsZero()
@@ -84,14 +82,12 @@ func (p progress) addObservation(c *state.Cluster) progress {
 		}
 	}
 	p = p.excuseFirstWait(c)
-	for _, w := range last.Waits {
-		switch stall := w.Reason == reasons.NoProgress.Reason; {
-		case stall && first && w.Since != nil:
-			p.at = w.Since.Time // restarting the operator is no progress
-			return p
-		case !stall && reasons.Due(w) && !reasons.Of(w.Reason).Advisory && !slices.Contains(p.background, w.Reason):
-			p.at = c.Now
-		}
+	explains := func(cause state.StallCause) bool { return cause.Due && !slices.Contains(p.background, cause.Reason) }
+	switch last := c.Remembered(); {
+	case first && !last.NoProgressSince.IsZero():
+		p.at = last.NoProgressSince // restarting the operator is no progress
+	case slices.ContainsFunc(last.StallCauses, explains):
+		p.at = c.Now
 	}
 	return p
 }
@@ -99,12 +95,9 @@ func (p progress) addObservation(c *state.Cluster) progress {
 // excuseFirstWait stops the timeout while the operator waits for a member until a deadline, so that whatever ends the
 // wait early has the full time to take effect. Later waits do not count, or a flapping node would never be reported.
 func (p progress) excuseFirstWait(c *state.Cluster) progress {
-	waiting := slices.ContainsFunc(c.LastReport().Waits, func(w v1alpha1.Wait) bool {
-		return w.Reason == reasons.AwaitedMember.Reason && w.Deadline != nil
-	})
 	switch {
 	case p.waitEnded:
-	case waiting:
+	case c.Remembered().AwaitedWithDeadline:
 		p.at, p.waitBegan = c.Now, true
 	default:
 		p.waitEnded = p.waitBegan

@@ -7,9 +7,7 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -36,8 +34,8 @@ func (a *answers) askOwnLists(ctx context.Context, pods []state.Pod, clients map
 // addedByHand finds the voters that were added by hand while there is no linearizable list, perhaps because of them. A
 // member that restarts without a quorum answers nothing, so then those that the status reports still count.
 func addedByHand(c *state.Cluster, ownLists []etcd.Member) []state.UnmanagedMember {
-	if w := c.Reported(v1alpha1.ReasonUnmanagedMember); len(ownLists) == 0 && w != nil {
-		return state.DecodeUnmanaged(ptr.Deref(w.Subject, ""))
+	if len(ownLists) == 0 {
+		return c.Remembered().UnmanagedVoters
 	}
 	known := slices.Clone(c.Latch.Launched)
 	for _, in := range records.LatchMembers(c.Object, *c.Latch) {

@@ -210,8 +210,8 @@ func otherHistories(c *state.Cluster) reasons.Problems {
 	}
 	var all reasons.Problems
 	for _, w := range c.OtherHistories {
-		if reasons.MayBeAbout(w, metadata.FormatID(c.Latch.ClusterID)) {
-			all = append(all, reasons.OfWait(w))
+		if p := reasons.OfWait(w); p.MayBeAbout(metadata.FormatID(c.Latch.ClusterID)) {
+			all = append(all, p)
 		}
 	}
 	return all

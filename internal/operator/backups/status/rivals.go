@@ -48,7 +48,7 @@ func (v archiveView) rivalry() reasons.Problems {
 // lastRivalry keeps the problem of a cluster while its archiver does not report.
 func lastRivalry(a *v1alpha1.EtcdArchive, id string) reasons.Problems {
 	for _, w := range a.Status.Waits {
-		if reasons.OfHistories(w) && reasons.MayBeAbout(w, id) {
+		if reasons.OfHistories(w) && reasons.OfWait(w).MayBeAbout(id) {
 			return reasons.Problems{reasons.OfWait(w)}
 		}
 	}

@@ -30,9 +30,9 @@ func FullNode(c *state.Cluster, v state.Volume) *reasons.Problem {
 
 // reportedFullNode keeps the problem in the status between two attempts, so that ActionRequired does not flap.
 func reportedFullNode(c *state.Cluster, v state.Volume) *reasons.Problem {
-	for _, w := range c.LastReport().Waits {
-		if w.Reason == reasons.NodeFull.Reason && reasons.MayBeAbout(w, v.Name) {
-			return new(reasons.OfWait(w))
+	for _, p := range c.Remembered().FullNodes {
+		if p.MayBeAbout(v.Name) {
+			return &p
 		}
 	}
 	return nil

@@ -7,9 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
@@ -82,10 +80,7 @@ func DownOnFullVolumes(c *state.Cluster) bool {
 
 // NeedsNewVolume reports whether the member's volume is full, its expansion has failed, and a new one would be larger.
 func NeedsNewVolume(c *state.Cluster, m state.Member) bool {
-	return CrashesOnFullVolume(m) && m.Volume.Capacity < CommonVolumeSize(c) &&
-		slices.ContainsFunc(c.LastReport().Waits, func(w v1alpha1.Wait) bool {
-			return reasons.Due(w) && (w.Reason == reasons.GrowthRefused.Reason || w.Reason == reasons.VolumeNotExpanded.Reason)
-		})
+	return CrashesOnFullVolume(m) && m.Volume.Capacity < CommonVolumeSize(c) && c.Remembered().ExpansionFailed
 }
 
 // VolumesGrowing reports whether volumes are smaller than desired. The quota is raised once they have grown.

@@ -99,10 +99,8 @@ const refusalLag = 10 * time.Second
 
 // PodRefusal returns why Kubernetes refuses to create Pods; nil if it does not. Only the status remembers that.
 func PodRefusal(c *state.Cluster) *reasons.Problem {
-	for _, wait := range c.LastReport().Waits {
-		if reasons.RefusesPod(wait) && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
-			return new(reasons.OfWait(wait))
-		}
+	if p := c.Remembered().PodRefusal; p != nil && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
+		return p
 	}
 	return nil
 }

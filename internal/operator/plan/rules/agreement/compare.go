@@ -36,7 +36,7 @@ func CompareData(w *planner.Planner) {
 		procedures.RecordCompared(w, c.Voters())
 	case len(hashed) > 1 && c.CountAgreeingVoters() < len(hashed):
 		settleDifference(w, soleDissenter(c, hashed))
-	case len(hashed) == 0 && c.DifferenceReported() && c.VoterCount() > 1: // until new hashes disprove it
+	case len(hashed) == 0 && c.Remembered().HashesDiffer && c.VoterCount() > 1: // until new hashes disprove it
 		reportDifference(w)
 		w.WakeAfter(comparisonPoll)
 	case len(hashed) == 0 && c.Etcd.DifferenceSuspected: // hashing a large database can take minutes

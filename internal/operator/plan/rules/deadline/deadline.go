@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -60,17 +58,14 @@ func unfinishedWork(w *planner.Planner) string {
 // dueTime is when the lack of progress is reported. Once reported, only progress withdraws it.
 func dueTime(w *planner.Planner) time.Time {
 	c := w.Cluster
-	stalled := func(wait v1alpha1.Wait) bool { return wait.Reason == reasons.NoProgress.Reason }
-	inGrace := func(wait v1alpha1.Wait) bool {
-		return !ptr.Deref(wait.ActionRequired, false) && !reasons.Of(wait.Reason).Advisory // a warning explains no stall
-	}
+	inGrace := func(cause state.StallCause) bool { return !cause.Due }
 	patience := reasons.NoProgressAfter
-	switch waits := c.LastReport().Waits; {
-	case slices.ContainsFunc(waits, stalled):
+	switch last := c.Remembered(); {
+	case !last.NoProgressSince.IsZero():
 		return c.Progressed.Add(patience)
 	case seedPodRunning(c):
 		patience = reasons.NoProgressAfterCopy
-	case slices.ContainsFunc(waits, inGrace):
+	case slices.ContainsFunc(last.StallCauses, inGrace):
 		patience = reasons.NoProgressAfterGrace
 	case slowWork(c):
 		patience = reasons.NoProgressAfterSlowWork

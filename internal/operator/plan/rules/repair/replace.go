@@ -122,12 +122,12 @@ const waitOverrun = 15 * time.Minute
 // operator. Only the status remembers when it began, which is good enough for a report, but not for a removal.
 func reportProlongedWait(w *planner.Planner, m state.Member, what string) {
 	c := w.Cluster
-	wait := c.Reported(reasons.AwaitedMember.Reason)
-	if wait == nil || wait.Since == nil || m.Peer == state.PeerActive {
+	since := c.Remembered().AwaitedSince
+	if since.IsZero() || m.Peer == state.PeerActive {
 		return
 	}
 	zoneBack := nodes.ReadinessReliableSince(c, c.Nodes[m.NodeName()].Zone) // which restarts the wait on purpose
-	waited := min(c.Now.Sub(wait.Since.Time), c.Now.Sub(zoneBack))
+	waited := min(c.Now.Sub(since), c.Now.Sub(zoneBack))
 	if waited >= member.RepairAfterMaintenance(c.Object)+waitOverrun {
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Do(keptAdvice(c, m)))
 	}

@@ -20,7 +20,7 @@ func FinishRemoval(w *planner.Planner) {
 		return
 	}
 	trimLaunched(w)
-	record := steps.RecordRetired{Diverged: c.DifferenceReported()}
+	record := steps.RecordRetired{Diverged: c.Remembered().HashesDiffer}
 	for _, v := range c.Leftovers.Volumes {
 		if !v.Retired {
 			record.Volumes = append(record.Volumes, v.Name)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -70,10 +69,8 @@ func expansionProgresses(c *state.Cluster) bool {
 
 // growthOverdue reports whether the status has listed a failing expansion for its whole grace period.
 func growthOverdue(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.LastReport().Waits, func(w v1alpha1.Wait) bool {
-		return w.Reason == reasons.GrowthRetried.Reason && w.Since != nil &&
-			c.Now.Sub(w.Since.Time) >= reasons.GrowthRetried.GracePeriod
-	})
+	since := c.Remembered().ExpansionFailingSince
+	return !since.IsZero() && c.Now.Sub(since) >= reasons.GrowthRetried.GracePeriod
 }
 
 // hasRoomFor reports whether volumes of the size have room for a database file of the given size. The log counts for
