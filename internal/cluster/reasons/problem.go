@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // Problem is anything that a status reports: something that is wrong, or that the operator waits for. Create it with
@@ -14,7 +16,8 @@ import (
 //	reasons.Wait(v1alpha1.ReasonMemberLost, "demo-1 is lost").Do(reasons.ReplaceMember.With(command))
 //	reasons.ImageNotFound.About(image).Of("demo-1")
 type Problem struct {
-	Kind Kind
+	// Level says where it is shown, and what it holds up.
+	Level Level
 	// Reason is what conditions report it as.
 	Reason string
 	// Cause is its row in the table. Only a problem that has one is listed in status.waits, and can require action.
@@ -43,45 +46,36 @@ type Problem struct {
 	Vague bool
 	// AwaitsEtcd means that etcd is about to resolve it, and that no event will signal that.
 	AwaitsEtcd bool
-	// Resting means that a note does not make the cluster Progressing.
-	Resting bool
 }
-
-// Kind says which conditions show a problem.
-type Kind int
-
-const (
-	// KindWarning shows in status.waits and ActionRequired, and a notice also in Progressing. The cluster can be Ready.
-	KindWarning Kind = iota
-	// KindBlocker is what the operator waits for. The first one is the reason of Ready and Progressing.
-	KindBlocker
-	// KindNote is background work or a recommendation, and shows only in Progressing.
-	KindNote
-)
 
 // Class is a set of classes of steps, which package planner defines.
 type Class int
 
 // Wait returns a blocker. It requires action if its reason does, or once it is given one with Do.
 func Wait(reason, message string) Problem {
-	p := Problem{Kind: KindBlocker, Reason: reason, Message: message}
+	p := Problem{Level: LevelBlocker, Reason: reason, Message: message}
 	if cause := Of(reason); cause.NeedsAction {
 		p.Cause = cause
 	}
 	return p
 }
 
-// Note returns a note.
+// Note returns a problem that only Progressing shows: background work with its reason, or a recommendation with the
+// reason AsSpecified.
 func Note(reason, message string) Problem {
-	return Problem{Kind: KindNote, Reason: reason, Message: message}
+	if reason == v1alpha1.ReasonAsSpecified {
+		return Problem{Level: LevelRecommendation, Reason: reason, Message: message}
+	}
+	return Problem{Level: LevelActivity, Reason: reason, Message: message}
 }
 
-// Problem returns a warning with the cause's message.
+// Problem returns a problem with the cause's level and message.
 func (c *Cause) Problem() Problem { return c.With("") }
 
-// With returns a warning with the detail in the cause's message.
+// With is Problem with the detail in the cause's message.
 func (c *Cause) With(detail string) Problem {
-	return Problem{Reason: c.Reason, Cause: c, Message: strings.Replace(cmp.Or(c.Message, "%s"), "%s", detail, 1)}
+	message := strings.Replace(cmp.Or(c.Message, "%s"), "%s", detail, 1)
+	return Problem{Level: c.Level, Reason: c.Reason, Cause: c, Message: message}
 }
 
 // About is With for a detail that is the problem's subject.
@@ -118,7 +112,7 @@ func (p Problem) Do(a Action) Problem {
 
 // Blocking makes the problem a blocker, and forbids these classes of steps.
 func (p Problem) Blocking(classes ...Class) Problem {
-	p.Kind = KindBlocker
+	p.Level = LevelBlocker
 	for _, c := range classes {
 		p.Blocks |= c
 	}
@@ -127,13 +121,13 @@ func (p Problem) Blocking(classes ...Class) Problem {
 
 // ShownAs makes the problem a blocker that conditions describe differently. status.waits still shows its cause.
 func (p Problem) ShownAs(reason string, sentences ...string) Problem {
-	p.Kind, p.Reason, p.Summary = KindBlocker, reason, nonEmpty(sentences...)
+	p.Level, p.Reason, p.Summary = LevelBlocker, reason, nonEmpty(sentences...)
 	return p
 }
 
 // AtRest marks a note about something that the operator is not working on.
 func (p Problem) AtRest() Problem {
-	p.Resting = true
+	p.Level = LevelDeferred
 	return p
 }
 
@@ -146,10 +140,10 @@ func (p Problem) Within(limit time.Duration) Problem {
 	return p
 }
 
-// NotBefore extends the grace period of a problem that Kubernetes may still resolve. Any other is left as it is.
+// NotBefore extends the grace period of a problem that awaits the cloud. Any other is left as it is.
 func (p Problem) NotBefore(grace time.Duration) Problem {
-	if p.Cause != nil && p.Cause.GracePeriod == cloud {
-		p.Cause = p.Cause.after(max(cloud, grace))
+	if p.Cause != nil && p.Cause.AwaitsCloud {
+		p.Cause = p.Cause.after(max(p.Cause.GracePeriod, grace))
 	}
 	return p
 }
@@ -176,24 +170,26 @@ func (p Problem) Advice() Action {
 // Problems is a list of problems, the most important first.
 type Problems []Problem
 
-// Blockers returns the problems of that kind.
-func (l Problems) Blockers() Problems { return l.ofKind(KindBlocker) }
+// Blockers returns the problems that keep the cluster from being Ready.
+func (l Problems) Blockers() Problems { return l.with(func(e Effects) bool { return e.BlocksReady }) }
 
-// Warnings returns the problems of that kind.
-func (l Problems) Warnings() Problems { return l.ofKind(KindWarning) }
+// Warnings returns the other problems that status.waits lists.
+func (l Problems) Warnings() Problems { return l.with(func(e Effects) bool { return e.InWaits }) }
 
-// Notes returns the problems of that kind.
-func (l Problems) Notes() Problems { return l.ofKind(KindNote) }
-
-// Notices returns the warnings that never require action.
-func (l Problems) Notices() Problems {
-	return slices.DeleteFunc(l.Warnings(), func(p Problem) bool { return Of(p.Reason).GracePeriod != never })
+// Notes returns the problems that only Progressing shows.
+func (l Problems) Notes() Problems {
+	return l.with(func(e Effects) bool { return !e.BlocksReady && !e.InWaits })
 }
 
-func (l Problems) ofKind(kind Kind) Problems {
+// Mentioned returns the problems that Progressing shows in this way.
+func (l Problems) Mentioned(how Mention) Problems {
+	return l.with(func(e Effects) bool { return e.InProgressing == how })
+}
+
+func (l Problems) with(effect func(Effects) bool) Problems {
 	var list Problems
 	for _, p := range l {
-		if p.Kind == kind {
+		if effect(p.Level.Effects()) {
 			list = append(list, p)
 		}
 	}

@@ -17,6 +17,8 @@ import (
 type Cause struct {
 	// Reason is the word that appears in conditions, events and metrics.
 	Reason string
+	// Level is the level of its problems, unless a rule makes one a blocker.
+	Level Level
 
 	// NeedsAction means that a wait with this reason blocks the operator until an administrator acts.
 	NeedsAction bool
@@ -26,12 +28,14 @@ type Cause struct {
 	Requested bool
 	// InProgress means that the operator is changing the cluster.
 	InProgress bool
-	// Advisory means that the user may accept the problem for a long time, so it must not hide any other.
-	Advisory bool
 
 	// GracePeriod is how long the problem may clear by itself before ActionRequired becomes True.
 	GracePeriod time.Duration
-	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case. An Advisory
+	// MayClear means that Kubernetes keeps trying to run the Pod, and often succeeds. The plugin waits for such a Pod.
+	MayClear bool
+	// AwaitsCloud means that a node or a disk may be on its way. A member's problem then has as long as its node does.
+	AwaitsCloud bool
+	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case. An advisory
 	// cause needs none if its row in the status reference has the command that fixes it.
 	Runbook string
 	// Message is what is wrong. A %s stands for the detail; see With. If it is empty, the detail is the message.
@@ -49,8 +53,6 @@ const (
 	cloud = 15 * time.Minute
 	// unknown is for problems that are often temporary, and whose cause the operator cannot determine.
 	unknown = 10 * time.Minute
-	// never is for waits that the operator resolves itself, and for notices.
-	never = 100 * 365 * 24 * time.Hour
 )
 
 var table = map[string]*Cause{}
@@ -66,7 +68,7 @@ func row(c Cause) *Cause {
 
 // notice adds the row of a warning that never requires action, because the user may have meant it.
 func notice(c Cause) *Cause {
-	c.Advisory, c.GracePeriod = true, never
+	c.Level = LevelNotice
 	return row(c)
 }
 
@@ -77,10 +79,27 @@ func (c *Cause) variant(message string, do Action) *Cause {
 	return &v
 }
 
-// after is the same cause with another grace time.
+// after is the same cause with another grace period. With a shorter one, it is no longer expected to clear by itself.
 func (c *Cause) after(grace time.Duration) *Cause {
 	v := *c
 	v.GracePeriod = grace
+	if grace < c.GracePeriod {
+		v.MayClear, v.AwaitsCloud = false, false
+	}
+	return &v
+}
+
+// awaitingCloud is the same cause while a node or a disk may be on its way.
+func (c *Cause) awaitingCloud() *Cause {
+	v := *c
+	v.GracePeriod, v.AwaitsCloud = cloud, true
+	return &v
+}
+
+// transient is the same cause where the operator ends it by itself.
+func (c *Cause) transient() *Cause {
+	v := *c
+	v.Level = LevelTransient
 	return &v
 }
 
@@ -120,9 +139,9 @@ func Page(reason, subject string) string {
 	switch cause := Of(reason); {
 	case cause.Runbook != "":
 		return "docs/runbooks/" + cause.Runbook + ".md#" + strings.ToLower(reason)
-	case cause.GracePeriod == never:
+	case cause.Level == LevelNotice:
 		return "docs/reference/status.md#notices"
-	case cause.Advisory:
+	case cause.Level == LevelAdvisory:
 		return "docs/reference/status.md#problems"
 	default:
 		return ""

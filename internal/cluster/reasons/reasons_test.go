@@ -34,10 +34,12 @@ func TestTable_ProblemsHaveRunbook(t *testing.T) {
 func TestPage_WithoutRunbook(t *testing.T) {
 	cause := row(Cause{Reason: "Example"})
 	defer delete(table, cause.Reason)
-	for advisory, want := range map[bool]string{false: "", true: "docs/reference/status.md#problems"} {
-		cause.Advisory = advisory
+	for level, want := range map[Level]string{
+		LevelWarning: "", LevelAdvisory: "docs/reference/status.md#problems", LevelNotice: "docs/reference/status.md#notices",
+	} {
+		cause.Level = level
 		if got := Page(cause.Reason, ""); got != want {
-			t.Errorf("Advisory is %t: the page is %q, want %q", advisory, got, want)
+			t.Errorf("level %d: the page is %q, want %q", level, got, want)
 		}
 	}
 }

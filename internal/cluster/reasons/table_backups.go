@@ -70,13 +70,13 @@ var (
 // Reasons why a restore of the newest state would not choose the archived cluster's history. They leave Ready alone,
 // and the EtcdCluster repeats them.
 var (
-	StartedEmpty     = row(Cause{Reason: "StartedEmpty", Runbook: "wrong-history"})
-	SeveralHistories = row(Cause{Reason: "SeveralHistories", Runbook: "wrong-history"})
+	StartedEmpty     = row(Cause{Reason: "StartedEmpty", Level: LevelRisk, Runbook: "wrong-history"})
+	SeveralHistories = row(Cause{Reason: "SeveralHistories", Level: LevelRisk, Runbook: "wrong-history"})
 )
 
 // ArchiveMissing is a warning of an EtcdCluster whose EtcdArchive was deleted.
 var ArchiveMissing = row(Cause{
-	Reason: "ArchiveMissing", Advisory: true, GracePeriod: applied, Runbook: "archive-late",
+	Reason: "ArchiveMissing", Level: LevelAdvisory, GracePeriod: applied, Runbook: "archive-late",
 })
 
 // RestoresOtherData is a notice of an EtcdCluster whose manifest would not restore the cluster's own backups. A clone
@@ -85,9 +85,6 @@ var RestoresOtherData = notice(Cause{
 	Reason:  "RestoresOtherData",
 	Message: "after a disaster, spec.restore would bring back %s instead of this cluster's backups",
 })
-
-// OfBackups reports whether a cluster's wait is about its backups, and so blocks no change.
-func OfBackups(w v1alpha1.Wait) bool { return OfHistories(w) || w.Reason == ArchiveMissing.Reason }
 
 // OfHistories reports whether a wait is about other histories in the backup folder.
 func OfHistories(w v1alpha1.Wait) bool {

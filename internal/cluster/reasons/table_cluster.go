@@ -19,7 +19,7 @@ var (
 	VolumesFull   = QuorumLost.after(0).variant("the quorum is lost, and full volumes were not expanded: %s", NoAction)
 	SourceFailed  = QuorumLost.after(0).variant("the recovery from %s", NoAction)
 	RetainedData  = row(Cause{Reason: "RetainedData", NeedsAction: true, Runbook: "quorum-lost"})
-	AwaitedMember = row(Cause{Reason: v1alpha1.ReasonMemberUnhealthy, Runbook: "member-lost"}).after(never)
+	AwaitedMember = row(Cause{Reason: v1alpha1.ReasonMemberUnhealthy, Runbook: "member-lost"}).transient()
 	MemberRemoved = row(Cause{Reason: "MemberRemoved", Degrades: true})
 	Unreachable   = row(Cause{
 		Reason: "MembersUnreachable", GracePeriod: applied, Runbook: "blind",
@@ -93,7 +93,7 @@ var (
 		Message: "etcd rejects writes because %s reached the database quota",
 	})
 	HistoryGrowing = row(Cause{
-		Reason: "HistoryGrowing", Runbook: "alarm-nospace",
+		Reason: "HistoryGrowing", Level: LevelRisk, Runbook: "alarm-nospace",
 		Message: "the database uses more than %s of its quota and its history is not being compacted, so writes will stop",
 		Action: action("Set spec.etcd.autoCompaction, for example to {mode: Periodic, retention: 1h}, which restarts the " +
 			"members. If writes would stop before that has an effect, first run kubectl quorate compact"),
@@ -174,7 +174,7 @@ var (
 		Message: "etcd %s lets a restricted user get around its permissions, so no new one gets a certificate",
 	})
 	PrefixNotEnforced = row(Cause{
-		Reason: "PrefixNotEnforced", Advisory: true, Runbook: "authentication",
+		Reason: "PrefixNotEnforced", Level: LevelAdvisory, Runbook: "authentication",
 		Message: "etcd %s lets a restricted user read keys outside its prefixes",
 	})
 	UsersNotWritten = row(Cause{

@@ -26,7 +26,7 @@ var (
 			"spec.image"),
 	})
 	ImageNotPulled = row(Cause{
-		Reason: "ImageNotPulled", GracePeriod: unknown, Runbook: "pod",
+		Reason: "ImageNotPulled", GracePeriod: unknown, MayClear: true, Runbook: "pod",
 		Message: "image %s",
 		Action: action("Make the registry reachable from the nodes, or revert your last change to spec.version or " +
 			"spec.image"),
@@ -54,7 +54,7 @@ var (
 	})
 	// CrashLoop is reported by ofCrash, which completes its action.
 	CrashLoop = row(Cause{
-		Reason: "CrashLoopBackOff", GracePeriod: unknown, Runbook: "pod",
+		Reason: "CrashLoopBackOff", GracePeriod: unknown, MayClear: true, Runbook: "pod",
 		Message: "container %s",
 		Action:  action("Check its log with kubectl %s"),
 	})
@@ -63,14 +63,14 @@ var (
 		"etcd rejects a flag: %s",
 		action("Correct or remove it in spec.etcd.extraArgs"))
 	PodNotStarting = row(Cause{
-		Reason: "PodNotStarting", GracePeriod: unknown, Runbook: "pod",
+		Reason: "PodNotStarting", GracePeriod: unknown, MayClear: true, Runbook: "pod",
 		Message: "the node cannot start the Pod: %s",
 		Action:  action("Check the events of the Pod with kubectl describe pod"),
 	})
 	SecretCreated = PodNotStarting.variant(
 		"Secret %s exists now, and the kubelet retries within about two minutes",
 		PodNotStarting.Action)
-	MemberNotStarting = PodNotStarting.after(cloud).variant(
+	MemberNotStarting = PodNotStarting.awaitingCloud().variant(
 		"%s",
 		PodNotStarting.Action)
 )
@@ -86,7 +86,7 @@ var (
 		"there is no default StorageClass",
 		action("Set spec.storage.storageClassName"))
 	VolumeNotProvisioned = row(Cause{
-		Reason: "VolumeNotProvisioned", GracePeriod: cloud, Runbook: "pod",
+		Reason: "VolumeNotProvisioned", GracePeriod: cloud, MayClear: true, AwaitsCloud: true, Runbook: "pod",
 		Message: "PVC %s",
 		Action:  action("Check that the provisioner runs, and read the events of the PVC with kubectl describe pvc"),
 	})
@@ -120,7 +120,7 @@ var (
 // Scheduling.
 var (
 	Unschedulable = row(Cause{
-		Reason: "Unschedulable", GracePeriod: cloud, Runbook: "pod",
+		Reason: "Unschedulable", GracePeriod: cloud, MayClear: true, AwaitsCloud: true, Runbook: "pod",
 		Message: "the Pod cannot be scheduled: %s",
 		Action:  action("Add a node that meets the Pod's requirements, or relax them in spec.podTemplate.spec"),
 	})

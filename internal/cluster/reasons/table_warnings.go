@@ -3,26 +3,28 @@ package reasons
 // Outages that are coming, or may come back. The cluster still serves.
 var (
 	DatabaseAlmostFull = row(Cause{
-		Reason: "DatabaseAlmostFull", Advisory: true, Runbook: "alarm-nospace",
+		Reason: "DatabaseAlmostFull", Level: LevelAdvisory, Runbook: "alarm-nospace",
 		Message: "the data and its history have reached %s of the database quota, at which etcd rejects all writes",
 	})
 	KeysAlmostFillQuota = DatabaseAlmostFull.variant(
 		"the database has reached %s of the quota, at which etcd rejects all writes, and most of it is current keys, "+
 			"which compaction does not remove", NoAction)
 	DataNotCompared = row(Cause{
-		Reason: "DataNotCompared", Advisory: true,
+		Reason: "DataNotCompared", Level: LevelAdvisory,
 		Message: "%s may have crashed, and stays out of the Services because its data is not known to match the others'",
 	})
 	WritesOnKeptVolume = row(Cause{
-		Reason: "WritesOnKeptVolume", Advisory: true, Runbook: "alarm-corrupt",
+		Reason: "WritesOnKeptVolume", Level: LevelAdvisory, Runbook: "alarm-corrupt",
 		Message: "a replaced member may have acknowledged writes that the cluster lacks, so its PVC %s is kept",
 		Action: action("Compare its keys with the cluster's (docs/runbooks/alarm-corrupt.md#writesonkeptvolume), and " +
 			"delete the PVC when you no longer need it"),
 	})
 	// MajorityColocated has time for a node upgrade, in which the next drain often spreads the members again.
-	MajorityColocated = row(Cause{Reason: "MajorityColocated", Advisory: true, GracePeriod: cloud, Runbook: "node-dead"})
-	RecentOOMKill     = row(Cause{
-		Reason: "RecentOOMKill", Advisory: true, Runbook: "pod",
+	MajorityColocated = row(Cause{
+		Reason: "MajorityColocated", Level: LevelAdvisory, GracePeriod: cloud, Runbook: "node-dead",
+	})
+	RecentOOMKill = row(Cause{
+		Reason: "RecentOOMKill", Level: LevelAdvisory, Runbook: "pod",
 		Message: "%s within the last hour, and that is likely to happen again",
 	})
 	ClockSkew = row(Cause{

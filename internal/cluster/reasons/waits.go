@@ -65,12 +65,11 @@ func same(a, b v1alpha1.Wait) bool {
 func Due(w v1alpha1.Wait) bool { return ptr.Deref(w.ActionRequired, false) }
 
 // IsNotice reports whether the wait is a warning that will never require action.
-func IsNotice(w v1alpha1.Wait) bool { return !Due(w) && Of(w.Reason).GracePeriod == never }
+func IsNotice(w v1alpha1.Wait) bool { return !Due(w) && LevelOf(w) == LevelNotice }
 
-// HoldsUp reports whether the wait keeps the operator from finishing a change. A warning about the future does not, nor
-// does one about backups.
+// HoldsUp reports whether the wait keeps the operator from finishing a change. One with a deadline does not.
 func HoldsUp(w v1alpha1.Wait) bool {
-	return Due(w) && w.Deadline == nil && !Of(w.Reason).Advisory && !OfBackups(w) && w.Reason != HistoryGrowing.Reason
+	return Due(w) && w.Deadline == nil && LevelOf(w).Effects().StopsCommand
 }
 
 // In reports whether the status lists the problem as one that requires action.
@@ -94,7 +93,7 @@ func Waits(now time.Time, all []Problem, before []v1alpha1.Wait) []v1alpha1.Wait
 		}
 		since := began(now, p, before)
 		wait.Since = new(metav1.NewTime(since))
-		if !now.Before(since.Add(p.Cause.GracePeriod)) {
+		if p.Cause.Level.Effects().MayRequireAction && !now.Before(since.Add(p.Cause.GracePeriod)) {
 			wait.ActionRequired = new(true)
 		}
 		list = append(list, wait)
@@ -111,7 +110,7 @@ func rank(w v1alpha1.Wait) int {
 		return -1
 	case !Due(w):
 		return 0
-	case Of(w.Reason).Advisory:
+	case !LevelOf(w).Effects().Urgent:
 		return 1
 	case w.Deadline != nil:
 		return 2
@@ -202,7 +201,7 @@ func affected(members []string) string {
 // OfReady returns the problem behind the Ready condition of an EtcdArchive, EtcdBackup or EtcdUser. It has a cause only
 // if the condition is not True, and its reason has a runbook.
 func OfReady(ready metav1.Condition) Problem {
-	p := Problem{Kind: KindBlocker, Reason: ready.Reason, Message: ready.Message}
+	p := Problem{Level: LevelBlocker, Reason: ready.Reason, Message: ready.Message}
 	if cause := Of(ready.Reason); cause.Runbook != "" && ready.Status != metav1.ConditionTrue {
 		p.Cause = cause
 	}

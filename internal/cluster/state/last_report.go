@@ -123,7 +123,7 @@ func RememberedBy(obj *v1alpha1.EtcdCluster) Remembered {
 		if r.PodRefusal == nil && reasons.RefusesPod(w) {
 			r.PodRefusal = new(reasons.OfWait(w))
 		}
-		if w.Reason != reasons.NoProgress.Reason && !reasons.Of(w.Reason).Advisory {
+		if w.Reason != reasons.NoProgress.Reason && reasons.LevelOf(w).Effects().ExplainsStall {
 			r.StallCauses = append(r.StallCauses, StallCause{Reason: w.Reason, Due: reasons.Due(w)})
 		}
 	}

@@ -202,7 +202,7 @@ func TestChecks_ReportNoBlocker(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found no checks: %v", err)
 	}
-	blockers := []string{"Wait", "WaitOn", "Blocking", "ShownAs", "Brief", "KindBlocker"}
+	blockers := []string{"Wait", "WaitOn", "Blocking", "ShownAs", "Brief", "LevelBlocker"}
 	for _, file := range files {
 		tree, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
 		if err != nil {

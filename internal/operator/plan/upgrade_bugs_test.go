@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -17,7 +16,7 @@ import (
 func nextWithoutPatchNote(c *state.Cluster) plan.Decision {
 	d := plan.Next(c)
 	d.Problems = slices.DeleteFunc(d.Problems, func(p reasons.Problem) bool {
-		return p.Kind == reasons.KindNote && p.Reason == v1alpha1.ReasonAsSpecified && p.Subject == c.Version()
+		return p.Level == reasons.LevelRecommendation && p.Subject == c.Version()
 	})
 	return d
 }

@@ -28,8 +28,16 @@ var wordings = struct {
 	of map[string]wording
 }{of: map[string]wording{}}
 
-var kindNames = map[reasons.Kind]string{
-	reasons.KindWarning: "warning", reasons.KindBlocker: "blocker", reasons.KindNote: "note",
+// placeOf names where the status shows a problem.
+func placeOf(p reasons.Problem) string {
+	switch effects := p.Level.Effects(); {
+	case effects.BlocksReady:
+		return "blocker"
+	case effects.InWaits:
+		return "warning"
+	default:
+		return "note"
+	}
 }
 
 // checkWording compares the whole text of a case's problems with the test's golden file. This tells apart the cases
@@ -39,10 +47,10 @@ func checkWording(t *testing.T, problems reasons.Problems) {
 	var lines strings.Builder
 	for _, p := range problems {
 		line := described(p)
-		if p.Kind == reasons.KindWarning && p.Action == reasons.NoAction {
+		if p.Level.Effects().InWaits && p.Action == reasons.NoAction {
 			line = reasons.Join(line, p.Advice().String())
 		}
-		lines.WriteString("\t" + kindNames[p.Kind] + " " + strings.ReplaceAll(line, "\n", `\n`) + "\n")
+		lines.WriteString("\t" + placeOf(p) + " " + strings.ReplaceAll(line, "\n", `\n`) + "\n")
 	}
 	test, name, isCase := strings.Cut(t.Name(), "/")
 	if !isCase {

@@ -180,9 +180,7 @@ func quorumUnknown(c *state.Cluster) bool {
 func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}
 	blockers, notes := problems.Blockers(), problems.Notes()
-	inProgress := slices.IndexFunc(notes, func(p reasons.Problem) bool {
-		return p.Reason != v1alpha1.ReasonAsSpecified && !p.Resting
-	})
+	inProgress := notes.Mentioned(reasons.AsReason)
 	if len(blockers) == 0 && d.Step == nil {
 		notes = append(notes, noticesAsNotes(problems)...)
 	}
@@ -195,8 +193,8 @@ func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 		}
 	case d.Step != nil:
 		cond.Reason, sentences = d.Activity, []string{DescribeStep(d)}
-	case inProgress >= 0:
-		cond.Reason = notes[inProgress].Reason
+	case len(inProgress) > 0:
+		cond.Reason = inProgress[0].Reason
 	case d.Hibernated != "":
 		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonHibernated
 		sentences = []string{d.Hibernated}
@@ -210,7 +208,7 @@ func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 // noticesAsNotes repeats the notices of status.waits for Progressing, where earlier plugins and scripts read them.
 func noticesAsNotes(problems reasons.Problems) reasons.Problems {
 	var notes reasons.Problems
-	for _, p := range problems.Notices() {
+	for _, p := range problems.Mentioned(reasons.WhileIdle) {
 		notes = append(notes, reasons.Note(v1alpha1.ReasonAsSpecified, state.Truncate(p.Message, MaxMessage/2)))
 	}
 	return notes

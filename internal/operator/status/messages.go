@@ -3,7 +3,6 @@ package status
 import (
 	"strings"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -31,7 +30,7 @@ func joinMessages(sentences []string, problems reasons.Problems) string {
 	for _, p := range problems {
 		message, more := reasons.Join(sentences...), p.Sentences()
 		length := len(reasons.Join(message, p.Text()))
-		isDetail := len(more) == 1 && p.Reason != v1alpha1.ReasonAsSpecified
+		isDetail := len(more) == 1 && p.Level.Effects().InProgressing != reasons.InFull
 		switch {
 		case message == "":
 		case strings.Contains(message, p.Text()), length > MaxMessage:

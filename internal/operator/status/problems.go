@@ -38,7 +38,7 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 	all := slices.Clone(reported)
 	for i, p := range all {
 		switch {
-		case p.Kind != reasons.KindBlocker || p.Reason != v1alpha1.ReasonQuorumLost:
+		case p.Level != reasons.LevelBlocker || p.Reason != v1alpha1.ReasonQuorumLost:
 		case waking(c):
 			all[i].Reason = v1alpha1.ReasonWaking
 		case p.Cause == nil && defragmentsAlone(c):

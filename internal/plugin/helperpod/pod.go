@@ -57,9 +57,6 @@ func Delete(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
 	return nil
 }
 
-// mayClear is the shortest grace period of a cause that Kubernetes may resolve by itself, such as by adding a node.
-const mayClear = 5 * time.Minute
-
 // ReportDelay prints why a temporary Pod has not started, unless that was said last. It returns an error if the Pod
 // will not start without a fix.
 func ReportDelay(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, said *string) error {
@@ -68,7 +65,7 @@ func ReportDelay(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, said *stri
 		return nil
 	}
 	why := view.Clean(reasons.Join(problem.Message, problem.Advice().String()))
-	if problem.Cause.GracePeriod < mayClear {
+	if !problem.Cause.MayClear {
 		return fmt.Errorf("the Pod %s cannot start: %s", pod.Name, why)
 	}
 	if why != *said {
