@@ -41,7 +41,7 @@ func TestAdvice_SeparationGetsNoNode(t *testing.T) {
 		"a node is added":     nodeIsAdded,
 		"the rule is removed": func(p *nodePool) { p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate = nil }) },
 		"an autoscaler gets another attempt": func(p *nodePool) {
-			p.startAutoscaler(atMinimum)
+			p.kube.startAutoscaler(atMinimum)
 			p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("2026-01-01T01:00:00Z") })
 		},
 	} {
@@ -57,7 +57,7 @@ func TestAdvice_SeparationGetsNoNode(t *testing.T) {
 
 func TestAdvice_AutoscalerPacksMembers(t *testing.T) {
 	p := poolAtRest(t, zonal("aaa"), 3, defaultPlacement)
-	p.startAutoscaler(autoscaler{growth: 9, shrinks: true, packs: true, stopTime: 30 * time.Second})
+	p.kube.startAutoscaler(autoscaler{growth: 9, shrinks: true, packs: true, stopTime: 30 * time.Second})
 	p.wait(30 * time.Minute)
 	p.follow(advice.Follows(t, reasons.RequireSeparateNodes), p.editing(spreadOver("kubernetes.io/hostname")))
 	if p.wait(30 * time.Minute); len(p.kube.nodes) != 3 || p.cluster().Status.Quorum.MajorityNode != nil {
@@ -113,7 +113,7 @@ func TestSeparation_UnrelatedEditsGetNoAttempt(t *testing.T) {
 		}
 		p.shows("10 minutes to add one")
 	}
-	p.startAutoscaler(atMinimum)
+	p.kube.startAutoscaler(atMinimum)
 	p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate = nil }, spreadOver(corev1.LabelHostname))
 	p.rest() // another rule gets its own attempt
 }

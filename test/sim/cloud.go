@@ -17,14 +17,12 @@ import (
 // zoneLabel ties a cloud disk to the nodes that can attach it.
 const zoneLabel = "topology.example.com/zone"
 
-// cloud is a platform on which nodes and disks take minutes. Outside of one, kube.cloud is nil.
+// cloud is a platform on which disks take minutes. Outside of one, kube.cloud is nil.
 type cloud struct {
-	// arrival is how long the autoscaler takes to make room for a new member, and attach and detach what a disk takes.
-	arrival, attach, detach time.Duration
+	// attach and detach are what a disk takes.
+	attach, detach time.Duration
 	// forcedDetach applies instead of detach if the node cannot confirm the unmount, and is not out of service.
 	forcedDetach time.Duration
-	// zones are the nodes' zones. They are empty if disks are local.
-	zones map[string]string
 	// attachments and detaches, which counts those that have begun, are by the name of the PersistentVolume.
 	attachments map[string]*attachment
 	detaches    map[string]int
@@ -36,10 +34,10 @@ type attachment struct {
 	usable, detached time.Time
 }
 
-// enterCloud makes nodes and disks slow. With zonal disks, every node is alone in its zone.
+// enterCloud makes disks slow. With zonal disks, every node is alone in its zone.
 func (k *kube) enterCloud(c cloud, zonal bool) {
-	k.world.log("nodes take %s to arrive, and disks %s to attach and %s to detach", c.arrival, c.attach, c.detach)
-	c.zones, c.attachments, c.detaches = map[string]string{}, map[string]*attachment{}, map[string]int{}
+	k.world.log("disks take %s to attach and %s to detach", c.attach, c.detach)
+	c.attachments, c.detaches = map[string]*attachment{}, map[string]int{}
 	k.cloud = &c
 	for volume, node := range k.wantedDisks() {
 		c.attachments[volume] = &attachment{node: node}
@@ -70,42 +68,8 @@ func (k *kube) setAffinities(of func(*disk) *corev1.NodeSelector) {
 
 func (k *kube) putInZone(name, zone string) {
 	node := k.node(name)
-	node.Labels[zoneLabel], k.cloud.zones[name] = zone, zone
+	node.Labels[zoneLabel] = zone
 	k.world.store.put(node)
-}
-
-// hostFor returns the node on which the Pod can use the disk, or "". A zonal disk follows its Pod.
-func (k *kube) hostFor(pod *corev1.Pod, d *disk) string {
-	if k.cloud != nil && k.cloud.zones[d.node] != "" {
-		for _, node := range append(preferredNodes(pod), k.nodes...) {
-			if k.cloud.zones[node] == k.cloud.zones[d.node] && k.schedulable(node) && pinnedTo(pod, node) {
-				d.node = node
-				break
-			}
-		}
-	}
-	if !pinnedTo(pod, d.node) {
-		return ""
-	}
-	return d.node
-}
-
-// preferredNodes returns the nodes that the Pod prefers by name.
-func preferredNodes(pod *corev1.Pod) (nodes []string) {
-	if pod.Spec.Affinity == nil || pod.Spec.Affinity.NodeAffinity == nil {
-		return nil
-	}
-	for _, term := range pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
-		for _, field := range term.Preference.MatchFields {
-			nodes = append(nodes, field.Values...)
-		}
-	}
-	return nodes
-}
-
-// awaitsAutoscaler reports whether the Pod of a new member still lacks a node.
-func (k *kube) awaitsAutoscaler(pod *corev1.Pod) bool {
-	return k.cloud != nil && k.diskOf(pod) == nil && k.world.now.Sub(pod.CreationTimestamp.Time) < k.cloud.arrival
 }
 
 // wantedDisks returns the node to which each PersistentVolume must be attached: that of a Pod that has not finished

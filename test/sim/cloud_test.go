@@ -119,7 +119,7 @@ func upgradeNode(r *draws, w *world) {
 		m.wait(time.Minute)
 	} else {
 		w.joinNode()
-		k.putInZone(k.nodes[len(k.nodes)-1], k.cloud.zones[node])
+		k.putInZone(k.nodes[len(k.nodes)-1], "zone-of-"+node)
 	}
 	if how != surgeAfter {
 		k.uncordon(node)
@@ -163,17 +163,26 @@ func loseNodeForAWhile(r *draws, w *world) {
 }
 
 func growSlowly(r *draws, w *world) {
-	platform := slowDisks(r)
-	platform.arrival = minutes(r, "minutes", 3, 14)
+	k, disks, arrival := w.kube, slowDisks(r), minutes(r, "minutes", 3, 14)
 	replicas := *w.cluster().Spec.Replicas
 	if replicas >= 5 {
 		return
 	}
 	m := w.beginMaintenance()
-	w.kube.enterCloud(platform, false)
-	defer w.kube.leaveCloud()
+	k.enterCloud(disks, false)
+	defer k.leaveCloud()
+	empty := slices.DeleteFunc(slices.Clone(k.nodes), func(node string) bool { return len(k.podsOf(node)) > 0 })
+	for _, node := range empty {
+		k.cordon(node, true)
+	}
+	k.pool.full = true
+	k.startAutoscaler(autoscaler{name: "slow", growth: 2, arrival: arrival})
 	scale(w, replicas+2)
 	m.awaitVoters()
+	k.pool = pool{}
+	for _, node := range empty {
+		k.uncordon(node)
+	}
 }
 
 func retryResize(r *draws, w *world) {

@@ -26,6 +26,7 @@ const (
 	sameUsers
 	sameVersion
 	sameCertificates
+	inZones
 
 	always condition = 0
 )
@@ -51,6 +52,7 @@ func (w *world) prevents(a action) string {
 		{takingOver, w.takingOver(), "no takeover is under way"},
 		{notTakingOver, !w.takingOver(), "the API forbids it during a takeover, or it discards the data that was taken over"},
 		{noRestores, w.restores.last == nil, "the model follows restores only while their volumes and their manifest stay"},
+		{inZones, w.kube.pool.zones != "", "the nodes have no zones"},
 		{withTenants, w.tenants != nil, "there are no tenants"},
 		{secondOperator, w.hasSecondOperator(), "the controllers for users rely on leader election, so only one operator runs"},
 		{sameUsers, w.tenants == nil, "the model does not carry etcd's users into a recovered or recreated cluster"},

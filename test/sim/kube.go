@@ -27,6 +27,7 @@ type kube struct {
 	// unpullable are the versions whose images cannot be pulled.
 	unpullable map[string]bool
 	cloud      *cloud
+	pool       pool
 }
 
 // defaultPatchLag is longer than an operator needs to reconcile again.
@@ -74,6 +75,7 @@ func (k *kube) tick() {
 		k.reportNode(node)
 	}
 	k.collectPods()
+	k.autoscale()
 	for _, pdb := range all[*policyv1.PodDisruptionBudget](k.world.store) {
 		k.reportPDB(pdb)
 	}

@@ -16,8 +16,6 @@ type obstacles struct {
 	admission func(client.Object) error
 	// scheduler returns why no node takes the Pod.
 	scheduler func(*corev1.Pod) string
-	// placement returns the node that takes the Pod, or "". It replaces the model's choice, which knows no zones.
-	placement func(*corev1.Pod) string
 	// runtime returns why the Pod's container cannot be created.
 	runtime func(*corev1.Pod) *corev1.ContainerStateWaiting
 	// process returns how etcd exits right after its start.

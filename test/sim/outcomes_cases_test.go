@@ -27,17 +27,19 @@ var (
 	fixedSize    = autoscaler{name: "none"}
 	atMinimum    = autoscaler{name: "at its minimum", growth: 9}
 	aboveMinimum = autoscaler{name: "above its minimum", growth: 9, shrinks: true}
+	packing      = autoscaler{name: "packs, stops nodes in 30s", growth: 9, shrinks: true, packs: true, stopTime: 30 * time.Second}
 
 	withAndWithout = []autoscaler{fixedSize, atMinimum}
 	everyPoolSize  = []autoscaler{fixedSize, atMinimum, aboveMinimum}
 )
 
 func only(a ...autoscaler) []autoscaler { return a }
-func zonal(zones string) hardware       { return hardware{zones: zones} }
-func localIn(zones string) hardware     { return hardware{zones: zones, localDisks: true} }
+func zonal(zones string) hardware       { return hardware{zones: zones, zonalDisks: true} }
+func localIn(zones string) hardware     { return hardware{zones: zones} }
 
 func situations() []situation {
-	return slices.Concat(nodeFailures(), zoneFailures(), maintenanceWork(), addedSeparation(), sizeChanges(), singleMembers())
+	return slices.Concat(nodeFailures(), zoneFailures(), secondFailures(), refusedReplacements(),
+		maintenanceWork(), addedSeparation(), sizeChanges(), singleMembers())
 }
 
 func nodeFailures() []situation {
@@ -45,17 +47,14 @@ func nodeFailures() []situation {
 	deletesAt := func(name string, after time.Duration) autoscaler {
 		return autoscaler{name: "deletes it at " + name, growth: 9, shrinks: true, deletesAfter: after}
 	}
-	impatient := func(s *v1alpha1.EtcdClusterSpec) {
-		requireZones(s)
-		s.Repair = &v1alpha1.RepairSpec{After: &metav1.Duration{Duration: 8 * time.Minute}}
-	}
 	return []situation{
 		{"a node hangs; default placement", zonal("abc"), 3, defaultPlacement, hangs, withAndWithout},
-		{"a node hangs; default placement, full nodes", hardware{zones: "abc", full: true}, 3, defaultPlacement, hangs, withAndWithout},
+		{"a node hangs; default placement, full nodes", hardware{zones: "abc", zonalDisks: true, full: true}, 3, defaultPlacement, hangs, withAndWithout},
 		{"a node hangs; required zones", zonal("abc"), 3, requireZones, hangs, append(slices.Clone(everyPoolSize),
 			deletesAt("29", 29*time.Minute), deletesAt("30", 30*time.Minute))},
 		{"a node hangs; required zones, a spare node", zonal("abca"), 3, requireZones, hangs, only(fixedSize)},
-		{"a node hangs; required zones, repair.after 8m", zonal("abc"), 3, impatient, hangs, only(atMinimum)},
+		{"a node hangs; required zones, repair.after 8m", zonal("abc"), 3, repairAfter(8, requireZones), hangs, only(atMinimum)},
+		{"a node hangs; required zones, repair.after 30m", zonal("abc"), 3, repairAfter(30, requireZones), hangs, only(atMinimum)},
 		{"a node hangs; required nodes", zonal("abc"), 3, requireNodes, hangs, only(atMinimum)},
 		{"a node hangs; required nodes, local disks", localIn("abc"), 3, requireNodes, hangs, only(atMinimum, aboveMinimum)},
 		{"a node hangs; required nodes, local disks, a spare node", localIn("abca"), 3, requireNodes, hangs, only(fixedSize)},
@@ -86,6 +85,50 @@ func zoneFailures() []situation {
 	}
 }
 
+// secondFailures are cases in which the first member's volume is needed again, or its node does not stay.
+func secondFailures() []situation {
+	off := func(node string) func(*nodePool) { return func(p *nodePool) { p.kube.powerOff(node) } }
+	on := func(node string) func(*nodePool) { return func(p *nodePool) { p.kube.powerOn(node) } }
+	flaps := timeline{80: nodeHangs}
+	for minute := 0; minute < 80; minute += 20 {
+		flaps[minute], flaps[minute+18] = nodeHangs, nodeBoots
+	}
+	return []situation{
+		{"a node is off for 10, another from 8 to 40; required nodes, repair.after 5m", zonal("aaa"), 3, repairAfter(5, requireNodes),
+			timeline{0: off("node-0"), 8: off("node-1"), 10: on("node-0"), 40: on("node-1")}, only(fixedSize)},
+		{"a node is off for 50, another from 45; required nodes", zonal("aaa"), 3, requireNodes,
+			timeline{0: off("node-0"), 45: off("node-1"), 50: on("node-0")}, only(fixedSize)},
+		{"a node returns for 2 of every 20; required nodes", zonal("aaa"), 3, requireNodes, flaps, withAndWithout},
+		{"zone a is down, c from 45; five, required nodes", zonal("abcab"), 5, requireNodes,
+			timeline{0: zoneFails("a"), 45: zoneFails("c")}, only(fixedSize)},
+	}
+}
+
+// refusedReplacements are cases in which a new member lacks more than a node.
+func refusedReplacements() []situation {
+	offFor50 := func(obstacle func(*nodePool)) timeline {
+		return timeline{0: inTurn(obstacle, nodeHangs), 50: nodeBoots}
+	}
+	withoutClass := func(s *v1alpha1.EtcdClusterSpec) {
+		requireNodes(s)
+		s.Storage.StorageClassName = nil
+	}
+	filled := timeline{0: nodeHangs, 25: inTurn(nodeIsAdded, newNodeIsFilled), 50: nodeBoots}
+	return []situation{
+		{"a node is off for 50; required nodes, a quota of three PVCs", zonal("aaa"), 3, requireNodes, offFor50(limitPVCs), withAndWithout},
+		{"a node is off for 50; default placement, a quota of three PVCs", zonal("aaa"), 3, defaultPlacement, offFor50(limitPVCs), only(fixedSize)},
+		{"a node is off for 50; required nodes, hand-made volumes without a class", zonal("aaa"), 3, withoutClass,
+			offFor50(volumesAreClassless), withAndWithout},
+		{"a node is off for 50, and a full one is added at 25; required nodes", zonal("aaa"), 3, requireNodes, filled, only(fixedSize)},
+		{"a node hangs; default placement, a quota of three Pods", zonal("abc"), 3, defaultPlacement,
+			timeline{0: inTurn(limitPods, nodeHangs)}, only(fixedSize)},
+		{"a node hangs; required nodes, a quota of three Pods", zonal("abc"), 3, requireNodes,
+			timeline{0: inTurn(limitPods, nodeHangs)}, only(atMinimum)},
+		{"a node is deleted, its zone is sold out; required nodes, a quota of three Pods", zonal("abc"), 3, requireNodes,
+			timeline{0: inTurn(limitPods, zoneIsDeleted)}, only(atMinimum)},
+	}
+}
+
 func maintenanceWork() []situation {
 	drain := timeline{0: nodeIsDrained, 10: nodeIsUncordoned}
 	rebootsUntil := func(minute int) timeline {
@@ -106,6 +149,10 @@ func addedSeparation() []situation {
 	adds := func(edit specEdit) timeline { return timeline{0: func(p *nodePool) { p.edit(edit) }} }
 	later := adds(requireNodes)
 	later[30] = nodeIsAdded
+	whileCordoned := timeline{0: inTurn(nodeIsCordoned, adds(spreadOver(corev1.LabelHostname))[0]), 60: nodeIsUncordoned}
+	tainted := adds(requireZones)
+	tainted[5] = func(p *nodePool) { p.kube.taint("node-0", true) }
+	tainted[20] = func(p *nodePool) { p.kube.taint("node-0", false) }
 	return []situation{
 		{"separate nodes are required later; on two nodes", zonal("aa"), 3, defaultPlacement, adds(requireNodes), withAndWithout},
 		{"separate nodes are required later; on one node", zonal("a"), 3, defaultPlacement, adds(requireNodes),
@@ -116,13 +163,14 @@ func addedSeparation() []situation {
 		{"a spread over nodes is required later; on one node", zonal("a"), 3, defaultPlacement, adds(spreadOver(corev1.LabelHostname)), only(atMinimum)},
 		{"a spread over nodes is required later; five, local disks, a tainted node", localIn("abcA"), 5, defaultPlacement,
 			adds(spreadOver(corev1.LabelHostname)), only(fixedSize)},
+		{"a spread is added while a node is cordoned for 60; required nodes", zonal("aaa"), 3, requireNodes, whileCordoned, withAndWithout},
+		{"zones are required later; in one zone, whose node is tainted from 5 to 20", zonal("a"), 3, defaultPlacement, tainted, only(fixedSize)},
 		{"zones are required later; in two zones", zonal("aab"), 3, defaultPlacement, adds(requireZones), only(atMinimum)},
 	}
 }
 
 func sizeChanges() []situation {
 	scalesTo := func(replicas int32) timeline { return timeline{0: func(p *nodePool) { scale(p.world, replicas) }} }
-	packing := autoscaler{name: "packs, stops nodes in 30s", growth: 9, shrinks: true, packs: true, stopTime: 30 * time.Second}
 	abrupt := autoscaler{name: "packs, stops nodes at once", growth: 9, shrinks: true, packs: true}
 	return []situation{
 		{"three become five; required nodes", zonal("abc"), 3, requireNodes, scalesTo(5), withAndWithout},
@@ -143,6 +191,13 @@ func singleMembers() []situation {
 
 func defaultPlacement(*v1alpha1.EtcdClusterSpec) {}
 
+func repairAfter(minutes time.Duration, placement specEdit) specEdit {
+	return func(s *v1alpha1.EtcdClusterSpec) {
+		placement(s)
+		s.Repair = &v1alpha1.RepairSpec{After: &metav1.Duration{Duration: minutes * time.Minute}}
+	}
+}
+
 // requireZones is the placement of the production sample.
 var requireZones = spreadOver(corev1.LabelTopologyZone)
 
@@ -162,44 +217,3 @@ var requireNodes = inPod(func(p *v1alpha1.PodSpec) {
 		}},
 	}}
 })
-
-// victimNode is the first node of zone a that had a member when it was first asked for.
-func (p *nodePool) victimNode() string {
-	for _, node := range p.nodesIn("a") {
-		if p.victim == "" && len(p.kube.podsOf(node)) > 0 {
-			p.victim = node
-		}
-	}
-	return p.victim
-}
-
-func nodeHangs(p *nodePool)        { p.kube.powerOff(p.victimNode()) }
-func nodeBoots(p *nodePool)        { p.kube.powerOn(p.victimNode()) }
-func nodeIsTainted(p *nodePool)    { p.kube.taintOutOfService(p.victimNode(), true) }
-func nodeIsDeleted(p *nodePool)    { p.destroyNode(p.victimNode()) }
-func nodeIsDrained(p *nodePool)    { p.kube.drain(p.victimNode()) }
-func nodeIsUncordoned(p *nodePool) { p.kube.uncordon(p.victimNode()) }
-func nodeIsAdded(p *nodePool)      { p.addNodeIn("a") }
-
-func zoneFails(zone string) func(*nodePool) {
-	return func(p *nodePool) {
-		p.soldOut[zone] = true
-		for _, node := range p.nodesIn(zone) {
-			p.kube.powerOff(node)
-		}
-	}
-}
-
-func zoneReturns(p *nodePool) {
-	p.soldOut["a"] = false
-	for _, node := range p.nodesIn("a") {
-		p.kube.powerOn(node)
-	}
-}
-
-func zoneIsDeleted(p *nodePool) {
-	p.soldOut["a"] = true
-	for _, node := range p.nodesIn("a") {
-		p.destroyNode(node)
-	}
-}

@@ -53,7 +53,7 @@ func (s situation) play(t *testing.T, a autoscaler) outcome {
 	p.apply(s.replicas, s.spec, func(spec *v1alpha1.EtcdClusterSpec) { spec.MinReadySeconds = nil })
 	p.rest()
 	p.wait(6 * time.Minute) // a node that has just become ready restarts the wait for the others
-	p.startAutoscaler(a)
+	p.kube.startAutoscaler(a)
 	r := &referee{nodePool: p, began: p.now, troubled: p.now, members: p.truth().members, removed: map[uint64]bool{}}
 	for _, minute := range slices.Sorted(maps.Keys(s.events)) {
 		r.watchUntil(time.Duration(minute)*time.Minute, func() bool { return false })

@@ -157,7 +157,7 @@ func TestOutcomes_OperatorRestartsDuringTheWait(t *testing.T) {
 }
 
 func TestOutcomes_DownZoneShrinksToTheMembersNode(t *testing.T) {
-	deleteOther := func(p *nodePool) { p.destroyNode("node-3") }
+	deleteOther := func(p *nodePool) { p.kube.destroyNode("node-3") }
 	s := situation{
 		hardware: zonal("abcA"), replicas: 3, spec: requireZones,
 		events: timeline{0: zoneFails("a"), 20: deleteOther, 25: operatorRestarts, 60: zoneReturns},
@@ -169,7 +169,7 @@ func TestOutcomes_DownZoneShrinksToTheMembersNode(t *testing.T) {
 
 func TestOutcomes_ZoneReturnsWithoutTheMembersNode(t *testing.T) {
 	othersReturn := func(p *nodePool) {
-		p.soldOut["a"] = false
+		p.kube.pool.soldOut["a"] = false
 		p.kube.powerOn("node-3")
 	}
 	for name, minute := range map[string]int{"early": 10, "just before the deadline": 25} {

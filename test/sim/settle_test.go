@@ -97,6 +97,7 @@ func (w *world) endMaintenance() {
 		w.kube.taintOutOfService(node, false)
 		w.kube.uncordon(node)
 	}
+	w.endShortage()
 }
 
 // hasMistake reports whether no member can run with the spec.
@@ -270,7 +271,7 @@ func (w *world) help(mayLeap bool) bool {
 		}
 		return true
 	case mayLeap && !asSpecified(w) && w.awaitWindow(describeStatus(c)), w.settleCorruption(describeStatus(c)),
-		w.helpTenants(describeStatus(c)):
+		w.helpTenants(describeStatus(c)), w.helpSeparation(describeStatus(c)):
 		return true
 	}
 	return w.giveUp(describeStatus(c)) || w.makeRoom(describeStatus(c)) || w.byHand()

@@ -14,6 +14,7 @@ const (
 	cacheDNS      = "DNS caches addresses"
 	missPublish   = "new members miss their publish entry"
 	addNodes      = "two more nodes join"
+	installPool   = "the nodes are in zones"
 	deleteForRoom = "the user will delete data instead of growing volumes"
 	createEmpty   = "the user creates a cluster"
 	createRestore = "the user creates a cluster from a backup"
@@ -42,6 +43,7 @@ func setupActions(w *world) []action {
 			w.joinNode()
 			w.joinNode()
 		}},
+		{installPool, 0, noCluster, func(r *draws) { drawPool(r, w) }},
 		{deleteForRoom, 0, noCluster, func(*draws) {
 			w.log("the user prefers to delete data")
 			w.space.frees = true

@@ -20,6 +20,9 @@ type theme struct {
 	pauses []int
 	// excludes names a theme that cannot be set up in the same cluster.
 	excludes string
+	// joins names the only themes with which it can be combined, if there are few. It is not drawn like the others, but
+	// added to half of the schedules that have only those.
+	joins []string
 }
 
 // common is the theme of every schedule.
@@ -53,6 +56,10 @@ func themes() []theme {
 		{name: "unhealed", actions: unhealedActions},
 		// Tenants need certificates from the start: the model has no clients that use plain text.
 		{name: "tenants", actions: tenantActions, durable: true, pauses: []int{6, 0, 6, 1, 0, 2}, excludes: "tls-change"},
+		{
+			name: "separation", actions: separationActions, setup: installPool, durable: true, opening: "separation",
+			joins: []string{"nodes", "edits", "space", "certificates", "tls-change", "requests", "admission", "interruptions", "unhealed"},
+		},
 	}
 }
 
@@ -98,17 +105,28 @@ func (g *generator) has(name string) bool {
 }
 
 func (g *generator) chooseThemes(names []string) {
-	list := themes()
 	if len(names) == 0 {
-		for _, i := range g.random.Perm(len(list) - 1)[:1+g.random.IntN(5)] {
-			names = append(names, list[i+1].name)
-		}
+		names = g.drawThemes()
 	}
-	for _, t := range list {
+	for _, t := range themes() {
 		if t.name == common || slices.Contains(names, t.name) && !g.has(t.excludes) {
 			g.themes = append(g.themes, t)
 		}
 	}
+}
+
+func (g *generator) drawThemes() (names []string) {
+	list := slices.DeleteFunc(themes(), func(t theme) bool { return t.name == common || t.joins != nil })
+	for _, i := range g.random.Perm(len(list))[:1+g.random.IntN(5)] {
+		names = append(names, list[i].name)
+	}
+	for _, t := range themes() {
+		unfit := func(name string) bool { return !slices.Contains(t.joins, name) }
+		if !slices.ContainsFunc(names, unfit) && g.oneIn(2) {
+			names = append(names, t.name)
+		}
+	}
+	return names
 }
 
 // do performs the action on this line. The arguments that it leaves out are drawn.

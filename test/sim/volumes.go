@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// disk models a PersistentVolume: a data directory on a node's disk, usable only on that node.
+// disk models a PersistentVolume: a data directory on a disk. node is where it is, or was last attached.
 type disk struct {
 	dir  *etcdmodel.DataDir
 	node string
@@ -43,7 +43,7 @@ func (k *kube) provision(pvc *corev1.PersistentVolumeClaim, node string) {
 			ClaimRef:                      &corev1.ObjectReference{Namespace: pvc.Namespace, Name: pvc.Name, UID: pvc.UID},
 			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
 			Capacity:                      pvc.Spec.Resources.Requests,
-			NodeAffinity:                  &corev1.VolumeNodeAffinity{Required: onHost(node)},
+			NodeAffinity:                  &corev1.VolumeNodeAffinity{Required: k.reachOf(node)},
 		},
 		Status: corev1.PersistentVolumeStatus{Phase: corev1.VolumeBound},
 	}))
@@ -115,98 +115,6 @@ func (k *kube) diskOf(pod *corev1.Pod) *disk {
 		return nil
 	}
 	return k.disks[pvc.Spec.VolumeName]
-}
-
-// schedule binds the Pod to the node of its volume, or to one with the fewest members, and provisions the volume.
-func (k *kube) schedule(pod *corev1.Pod) {
-	if pod.DeletionTimestamp != nil {
-		k.world.store.drop(refOf(pod))
-		return
-	}
-	if why := meets(k.world.obstacles.scheduler, pod); why != "" {
-		k.unschedulable(pod, why)
-		return
-	}
-	name := pvcOf(pod)
-	pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
-	if name != "" && (!exists || pvc.DeletionTimestamp != nil) {
-		k.unschedulable(pod, "its claim cannot be used")
-		return
-	}
-	if k.awaitsAutoscaler(pod) {
-		k.unschedulable(pod, "0/4 nodes are available: 4 Insufficient cpu.")
-		return
-	}
-	node := k.chooseNode(pod)
-	if node == "" || !k.schedulable(node) || !feasible(node, pod.Spec.Containers[0].Resources) {
-		k.unschedulable(pod, "no node can run it")
-		return
-	}
-	if name != "" && pvc.Spec.VolumeName == "" {
-		k.provision(pvc, node)
-	}
-	k.provisionOthers(pod, node)
-	pod.Spec.NodeName = node
-	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}}
-	k.world.store.put(pod)
-}
-
-// chooseNode returns the node for a Pod whose PVC exists, or "".
-func (k *kube) chooseNode(pod *corev1.Pod) string {
-	switch volume := k.volumeOf(pod); {
-	case volume != "" && !k.usable(volume):
-		return ""
-	case k.world.obstacles.placement != nil:
-		return k.world.obstacles.placement(pod)
-	case volume != "":
-		return k.hostFor(pod, k.disks[volume])
-	default:
-		return k.pick(pod)
-	}
-}
-
-func (k *kube) unschedulable(pod *corev1.Pod, why string) {
-	before := pod.DeepCopy()
-	pod.Status.Phase = corev1.PodPending
-	pod.Status.Conditions = []corev1.PodCondition{{
-		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: why,
-	}}
-	if !equal(before.Status, pod.Status) {
-		k.world.store.put(pod)
-	}
-}
-
-func (k *kube) pick(pod *corev1.Pod) string {
-	load := map[string]int{}
-	for _, p := range view[*corev1.Pod](k.world.store) {
-		load[p.Spec.NodeName]++
-	}
-	best := ""
-	for _, n := range k.nodes {
-		fits := pinnedTo(pod, n) && feasible(n, pod.Spec.Containers[0].Resources)
-		if k.schedulable(n) && (best == "" || load[n] < load[best]) && fits {
-			best = n
-		}
-	}
-	return best
-}
-
-func pinnedTo(pod *corev1.Pod, node string) bool {
-	if pod.Spec.Affinity == nil || pod.Spec.Affinity.NodeAffinity == nil {
-		return true
-	}
-	required := pod.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
-	if required == nil {
-		return true
-	}
-	for _, term := range required.NodeSelectorTerms {
-		for _, f := range term.MatchFields {
-			if f.Values[0] == node {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // mayWrite reports whether a container mounts the PVC for writing.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // These times were measured with Cluster Autoscaler 1.34 and its default settings.
@@ -25,8 +26,8 @@ type autoscaler struct {
 	growth int
 	// shrinks means that the pool's minimum size is one node. Otherwise it is the initial size.
 	shrinks bool
-	// deletesAfter replaces unreadyNodeLife.
-	deletesAfter time.Duration
+	// arrival and deletesAfter replace nodeArrival and unreadyNodeLife.
+	arrival, deletesAfter time.Duration
 	// packs means that the nodes are underused, so that it removes each whose Pods fit elsewhere. It ignores preferences.
 	packs bool
 	// stopTime is how long a drained machine keeps running, in which it releases its disks.
@@ -35,7 +36,7 @@ type autoscaler struct {
 
 // scaling is an autoscaler at work.
 type scaling struct {
-	*nodePool
+	*kube
 	autoscaler
 
 	minimum int
@@ -46,48 +47,68 @@ type scaling struct {
 	emptied time.Time
 }
 
-func (p *nodePool) startAutoscaler(a autoscaler) {
-	s := &scaling{nodePool: p, autoscaler: a, minimum: 1, changed: p.now}
+func (k *kube) startAutoscaler(a autoscaler) {
+	k.world.log("the autoscaler is now: %s", a.name)
+	s := &scaling{kube: k, autoscaler: a, minimum: 1, changed: k.world.now}
 	if !a.shrinks {
 		s.minimum = len(s.ownNodes())
 	}
+	k.pool.scaling = nil
 	if a.growth > 0 {
-		p.always(s.scaleUp)
-		p.always(s.deleteUnreadyNodes)
+		k.pool.scaling = s
 	}
-	if a.packs {
-		p.always(s.scaleDown)
+}
+
+// autoscale lets the autoscaler work once, if there is one.
+func (k *kube) autoscale() {
+	if s := k.pool.scaling; s != nil {
+		s.scaleUp()
+		s.deleteUnreadyNodes()
+		s.scaleDown()
 	}
 }
 
 func (s *scaling) ownNodes() []string {
-	return slices.DeleteFunc(slices.Clone(s.kube.nodes), func(n string) bool { return s.foreign[n] })
+	return slices.DeleteFunc(slices.Clone(s.nodes), func(n string) bool { return isForeign(s.node(n)) })
 }
 
 func (s *scaling) scaleUp() {
-	for _, pod := range view[*corev1.Pod](s.store) {
-		if pod.Spec.NodeName != "" || s.now.Sub(pod.CreationTimestamp.Time) < nodeArrival || s.bestNode(pod) != "" {
+	zones := []string{"a", "b", "c"}
+	if s.pool.zones == "" {
+		zones = []string{""}
+	}
+	for _, pod := range view[*corev1.Pod](s.world.store) {
+		waited := s.world.now.Sub(pod.CreationTimestamp.Time)
+		if pod.Spec.NodeName != "" || waited < cmp.Or(s.arrival, nodeArrival) || s.bestNode(pod) != "" {
 			continue
 		}
-		for _, zone := range []string{"a", "b", "c"} {
-			if s.growth > 0 && !s.soldOut[zone] && s.admits(pod, "a new node", zone) {
+		for _, zone := range zones {
+			if s.growth > 0 && !s.pool.soldOut[zone] && s.admits(pod, nodeTemplate(zone)) {
 				s.addNodeIn(zone)
 				s.growth--
-				s.changed = s.now
+				s.changed = s.world.now
 				return
 			}
 		}
 	}
 }
 
+// nodeTemplate is the node that an autoscaler would get in the zone.
+func nodeTemplate(zone string) *corev1.Node {
+	const name = "a-new-node"
+	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{
+		Name: name, Labels: map[string]string{corev1.LabelHostname: name, corev1.LabelTopologyZone: zone, zoneLabel: zone},
+	}}
+}
+
 func (s *scaling) deleteUnreadyNodes() {
 	for _, name := range s.ownNodes() {
-		ready := s.kube.node(name).Status.Conditions
+		ready := s.node(name).Status.Conditions
 		if len(ready) == 0 || ready[0].Status == corev1.ConditionTrue || len(s.ownNodes()) <= s.minimum {
 			continue
 		}
-		if s.now.Sub(ready[0].LastTransitionTime.Time) >= cmp.Or(s.deletesAfter, unreadyNodeLife) {
-			s.log("the autoscaler deletes the unready node %s", name)
+		if s.world.now.Sub(ready[0].LastTransitionTime.Time) >= cmp.Or(s.deletesAfter, unreadyNodeLife) {
+			s.world.log("the autoscaler deletes the unready node %s", name)
 			s.destroyNode(name)
 		}
 	}
@@ -98,27 +119,27 @@ func (s *scaling) scaleDown() {
 		s.finishRemoval()
 		return
 	}
-	if s.now.Sub(s.changed) < unneededTime || len(s.ownNodes()) <= s.minimum {
+	if !s.packs || s.world.now.Sub(s.changed) < unneededTime || len(s.ownNodes()) <= s.minimum {
 		return
 	}
 	stays := func(pod *corev1.Pod) bool { return s.bestNode(pod) == "" }
 	for _, name := range s.ownNodes() {
-		if !slices.ContainsFunc(s.kube.podsOf(name), stays) {
+		if !slices.ContainsFunc(s.podsOf(name), stays) {
 			s.leaving = name
-			s.kube.drain(name)
+			s.drain(name)
 			return
 		}
 	}
 }
 
 func (s *scaling) finishRemoval() {
-	if len(s.kube.podsOf(s.leaving)) > 0 {
+	if len(s.podsOf(s.leaving)) > 0 {
 		return
 	}
-	s.emptied = cmp.Or(s.emptied, s.now)
-	if s.now.Sub(s.emptied) >= s.stopTime {
-		s.log("the autoscaler removes the underused node %s", s.leaving)
+	s.emptied = cmp.Or(s.emptied, s.world.now)
+	if s.world.now.Sub(s.emptied) >= s.stopTime {
+		s.world.log("the autoscaler removes the underused node %s", s.leaving)
 		s.destroyNode(s.leaving)
-		s.leaving, s.emptied, s.changed = "", time.Time{}, s.now
+		s.leaving, s.emptied, s.changed = "", time.Time{}, s.world.now
 	}
 }

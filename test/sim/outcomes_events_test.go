@@ -1,0 +1,87 @@
+package sim
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// victimNode is the first node of zone a that had a member when it was first asked for.
+func (p *nodePool) victimNode() string {
+	for _, node := range p.kube.nodesIn("a") {
+		if p.victim == "" && len(p.kube.podsOf(node)) > 0 {
+			p.victim = node
+		}
+	}
+	return p.victim
+}
+
+func nodeHangs(p *nodePool)        { p.kube.powerOff(p.victimNode()) }
+func nodeBoots(p *nodePool)        { p.kube.powerOn(p.victimNode()) }
+func nodeIsTainted(p *nodePool)    { p.kube.taintOutOfService(p.victimNode(), true) }
+func nodeIsDeleted(p *nodePool)    { p.kube.destroyNode(p.victimNode()) }
+func nodeIsCordoned(p *nodePool)   { p.kube.cordon(p.victimNode(), true) }
+func nodeIsDrained(p *nodePool)    { p.kube.drain(p.victimNode()) }
+func nodeIsUncordoned(p *nodePool) { p.kube.uncordon(p.victimNode()) }
+func nodeIsAdded(p *nodePool)      { p.kube.addNodeIn("a") }
+
+func zoneFails(zone string) func(*nodePool) { return func(p *nodePool) { p.kube.failZone(zone) } }
+
+func zoneReturns(p *nodePool) {
+	p.kube.pool.soldOut["a"] = false
+	for _, node := range p.kube.nodesIn("a") {
+		p.kube.powerOn(node)
+	}
+}
+
+func zoneIsDeleted(p *nodePool) {
+	p.kube.pool.soldOut["a"] = true
+	for _, node := range p.kube.nodesIn("a") {
+		p.kube.destroyNode(node)
+	}
+}
+
+func inTurn(events ...func(*nodePool)) func(*nodePool) {
+	return func(p *nodePool) {
+		for _, event := range events {
+			event(p)
+		}
+	}
+}
+
+// newNodeIsFilled gives the newest node to another application, which the operator cannot see.
+func newNodeIsFilled(p *nodePool) {
+	p.kube.pool.filled = p.kube.nodes[len(p.kube.nodes)-1]
+}
+
+func limitPVCs(p *nodePool) {
+	forbid(p.advised, "exceeded quota: team, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=3, limited: persistentvolumeclaims=3",
+		func(*corev1.PersistentVolumeClaim) bool {
+			return len(view[*corev1.PersistentVolumeClaim](p.store)) >= 3
+		})
+}
+
+// limitPods does not count a terminating Pod, as Kubernetes does not once the grace period is over.
+func limitPods(p *nodePool) {
+	forbid(p.advised, "exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3", func(*corev1.Pod) bool {
+		terminating := func(pod *corev1.Pod) bool { return pod.DeletionTimestamp != nil }
+		return len(slices.DeleteFunc(all[*corev1.Pod](p.store), terminating)) >= 3
+	})
+}
+
+// volumesAreClassless turns the volumes into hand-made ones without a StorageClass, of which none is spare.
+func volumesAreClassless(p *nodePool) {
+	dropClasses := func() { // the cloud gives one to every PVC
+		for _, pvc := range all[*corev1.PersistentVolumeClaim](p.store) {
+			if pvc.Spec.StorageClassName != nil {
+				pvc.Spec.StorageClassName = nil
+				p.store.put(pvc)
+			}
+		}
+	}
+	dropClasses()
+	p.always(dropClasses)
+	p.cannotSchedule("3 node(s) didn't find available persistent volumes to bind", func(pod *corev1.Pod) bool {
+		return pvcOf(pod) != "" && p.kube.diskOf(pod) == nil
+	})
+}

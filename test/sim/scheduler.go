@@ -1,0 +1,210 @@
+package sim
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+)
+
+// This file is kube-scheduler. It shares no code with the operator's predictions, because it is what checks them.
+
+// schedule binds the Pod to the best node, and provisions its volumes there.
+func (k *kube) schedule(pod *corev1.Pod) {
+	if pod.DeletionTimestamp != nil {
+		k.world.store.drop(refOf(pod))
+		return
+	}
+	if why := meets(k.world.obstacles.scheduler, pod); why != "" {
+		k.unschedulable(pod, why)
+		return
+	}
+	name := pvcOf(pod)
+	pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
+	if name != "" && (!exists || pvc.DeletionTimestamp != nil) {
+		k.unschedulable(pod, "its claim cannot be used")
+		return
+	}
+	node := k.bestNode(pod)
+	switch {
+	case node == "" && k.pool.full:
+		k.unschedulable(pod, "0/4 nodes are available: 4 Insufficient cpu.")
+		return
+	case node == "":
+		k.unschedulable(pod, "no node can run it")
+		return
+	}
+	if name != "" && pvc.Spec.VolumeName == "" {
+		k.provision(pvc, node)
+	}
+	if d := k.diskOf(pod); d != nil {
+		d.node = node // a zonal disk follows its Pod
+	}
+	k.provisionOthers(pod, node)
+	pod.Spec.NodeName = node
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}}
+	k.world.store.put(pod)
+}
+
+func (k *kube) unschedulable(pod *corev1.Pod, why string) {
+	before := pod.DeepCopy()
+	pod.Status.Phase = corev1.PodPending
+	pod.Status.Conditions = []corev1.PodCondition{{
+		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: why,
+	}}
+	if !equal(before.Status, pod.Status) {
+		k.world.store.put(pod)
+	}
+}
+
+// bestNode returns a node for the Pod other than its own, or "". It takes the one that the Pod prefers by name, and
+// otherwise the first with the fewest Pods on it and in its zone, as the members' default affinity asks.
+func (k *kube) bestNode(pod *corev1.Pod) string {
+	var open []*corev1.Node
+	for _, name := range k.nodes {
+		if k.schedulable(name) && name != pod.Spec.NodeName && k.admits(pod, k.node(name)) {
+			open = append(open, k.node(name))
+		}
+	}
+	if len(open) == 0 {
+		return ""
+	}
+	for _, node := range open {
+		if slices.Contains(preferredNodes(pod), node.Name) {
+			return node.Name
+		}
+	}
+	other := func(p *corev1.Pod) bool { return p.UID != pod.UID }
+	onNode, inZone := k.countPods(corev1.LabelHostname, other), k.countPods(corev1.LabelTopologyZone, other)
+	return slices.MinFunc(open, func(a, b *corev1.Node) int {
+		return cmp.Or(onNode[a.Name]-onNode[b.Name],
+			inZone[a.Labels[corev1.LabelTopologyZone]]-inZone[b.Labels[corev1.LabelTopologyZone]])
+	}).Name
+}
+
+// preferredNodes returns the nodes that the Pod prefers by name.
+func preferredNodes(pod *corev1.Pod) (nodes []string) {
+	if pod.Spec.Affinity == nil || pod.Spec.Affinity.NodeAffinity == nil {
+		return nil
+	}
+	for _, term := range pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+		for _, field := range term.Preference.MatchFields {
+			nodes = append(nodes, field.Values...)
+		}
+	}
+	return nodes
+}
+
+// admits reports whether the node, which need not exist yet, passes the scheduler's filters. No Pod tolerates a taint,
+// and node selectors are not modeled.
+func (k *kube) admits(pod *corev1.Pod, node *corev1.Node) bool {
+	occupied := node.Name == k.pool.filled || (k.pool.full && len(k.podsOf(node.Name)) > 0)
+	if occupied || len(node.Spec.Taints) > 0 || !feasible(node.Name, pod.Spec.Containers[0].Resources) {
+		return false
+	}
+	breaks := func(s corev1.TopologySpreadConstraint) bool { return k.exceedsSkew(pod, s, node) }
+	return satisfies(node, requiredNodes(pod)) && k.attachesVolume(pod, node) && !k.isRepelled(pod, node) &&
+		!slices.ContainsFunc(pod.Spec.TopologySpreadConstraints, breaks)
+}
+
+func requiredNodes(pod *corev1.Pod) *corev1.NodeSelector {
+	if a := pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
+		return a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	}
+	return nil
+}
+
+func satisfies(node *corev1.Node, selector *corev1.NodeSelector) bool {
+	if selector == nil {
+		return true
+	}
+	matches, err := nodeaffinity.NewLazyErrorNodeSelector(selector).Match(node)
+	must(err)
+	return matches
+}
+
+func (k *kube) attachesVolume(pod *corev1.Pod, node *corev1.Node) bool {
+	volume := k.volumeOf(pod)
+	if volume == "" {
+		return true
+	}
+	pv, _ := get[*corev1.PersistentVolume](k.world.store, "", volume)
+	return k.usable(volume) && satisfies(node, pv.Spec.NodeAffinity.Required)
+}
+
+// isRepelled applies required anti-affinity, which works in both directions and also counts terminating Pods.
+func (k *kube) isRepelled(pod *corev1.Pod, node *corev1.Node) bool {
+	for _, other := range view[*corev1.Pod](k.world.store) {
+		if other.UID == pod.UID {
+			continue
+		}
+		for _, key := range slices.Concat(keysApart(pod, other), keysApart(other, pod)) {
+			if host := k.node(other.Spec.NodeName); host != nil && host.Labels[key] == node.Labels[key] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// keysApart returns the topology keys by which the Pod must run apart from the other one.
+func keysApart(pod, other *corev1.Pod) (keys []string) {
+	if a := pod.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
+		for _, term := range a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
+			if isSelected(other, term.LabelSelector) {
+				keys = append(keys, term.TopologyKey)
+			}
+		}
+	}
+	return keys
+}
+
+func isSelected(pod *corev1.Pod, by *metav1.LabelSelector) bool {
+	selector, err := metav1.LabelSelectorAsSelector(by)
+	must(err)
+	return selector.Matches(labels.Set(pod.Labels))
+}
+
+// exceedsSkew follows podtopologyspread with its default policies: tainted and unready nodes count as domains, and those
+// that the Pod's affinity excludes do not. The Pod adds to its domain only if the constraint selects it.
+func (k *kube) exceedsSkew(pod *corev1.Pod, s corev1.TopologySpreadConstraint, node *corev1.Node) bool {
+	domain, labeled := node.Labels[s.TopologyKey]
+	if !labeled {
+		return true
+	}
+	onNode := k.countPods(corev1.LabelHostname, func(p *corev1.Pod) bool {
+		return p.UID != pod.UID && p.DeletionTimestamp == nil && isSelected(p, s.LabelSelector)
+	})
+	counts := map[string]int{domain: 0}
+	for _, n := range view[*corev1.Node](k.world.store) {
+		if value, has := n.Labels[s.TopologyKey]; has && satisfies(n, requiredNodes(pod)) {
+			counts[value] += onNode[n.Name]
+		}
+	}
+	skew := counts[domain]
+	if isSelected(pod, s.LabelSelector) {
+		skew++
+	}
+	if s.MinDomains == nil || len(counts) >= int(*s.MinDomains) {
+		skew -= slices.Min(slices.Collect(maps.Values(counts)))
+	}
+	return skew > int(s.MaxSkew)
+}
+
+// countPods counts the matching Pods for each value of the nodes' label.
+func (k *kube) countPods(label string, matches func(*corev1.Pod) bool) map[string]int {
+	counts, domainOf := map[string]int{}, map[string]string{}
+	for _, node := range view[*corev1.Node](k.world.store) {
+		domainOf[node.Name] = node.Labels[label]
+	}
+	for _, pod := range view[*corev1.Pod](k.world.store) {
+		if domain := domainOf[pod.Spec.NodeName]; domain != "" && matches(pod) {
+			counts[domain]++
+		}
+	}
+	return counts
+}
