@@ -51,6 +51,7 @@ linters:
             - "**/internal/operator/steps/**"
             - "**/internal/operator/status/**"
             - "**/internal/cluster/quorum/**"
+            - "**/internal/cluster/scheduling/**"
             - "**/internal/cluster/state/**"
             - "**/internal/cluster/resources/**"
             - "**/internal/cluster/reasons/**"
@@ -246,7 +247,7 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(operator/(backups|dryrun|plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
+      - path-except: ^internal/(operator/(backups|dryrun|plan|slowness|status|steps)|cluster/(quorum|scheduling|state|resources|reasons|permissions)|plugin/(view|importer))/
         linters: [forbidigo]
         text: decisions are pure
       - path-except: ^internal/(operator/(plan|observe|slowness)|cluster/state)/
@@ -260,7 +261,7 @@ linters:
         linters: [staticcheck]
         text: "SA1019: .*DashboardBuilder is deprecated"
       # Tests may read golden files.
-      - path: ^internal/(operator/(backups|dryrun|plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
+      - path: ^internal/(operator/(backups|dryrun|plan|slowness|status|steps)|cluster/(quorum|scheduling|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
         linters: [depguard, forbidigo]
       - path: ^internal/cluster/resources/spectest/
         linters: [depguard]

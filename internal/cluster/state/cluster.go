@@ -39,9 +39,11 @@ type Cluster struct {
 	Leftovers Leftovers
 	// Etcd is what etcd reported about the cluster as a whole.
 	Etcd Etcd
-	// Nodes are the Kubernetes nodes on which members run or could run, by name. A node that is missing here does not
+	// Nodes are the Kubernetes nodes on which members run or last ran, by name. Such a node that is missing here does not
 	// exist. It is nil if the operator has no permission to read nodes.
 	Nodes map[string]Node
+	// NodesListed reports whether Nodes also has all other nodes. They are only listed while a decision depends on them.
+	NodesListed bool
 	// GoneSince is when the operator first saw that a node on which a member ran no longer exists, by the node's name.
 	GoneSince map[string]time.Time
 	// NoRoom reports whether a new member could not be scheduled. It is only looked up while a voter lacks its node.

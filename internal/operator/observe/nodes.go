@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/scheduling"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -33,6 +35,30 @@ func (o *Observer) readNodes(ctx context.Context, reader client.Reader, c *state
 		c.Nodes[name] = nodeFor(&node, tolerated)
 	}
 	return nil
+}
+
+// listNodes lists all nodes that can run etcd, and adds them to those that are known. They must not be changed.
+// Call it only on demand, because a fleet has thousands of nodes. The list comes from the cache, so it does not
+// override what was read about a member's own node.
+func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state.Cluster) (scheduling.Nodes, error) {
+	var list corev1.NodeList
+	if err := cmp.Or(o.Cache, reader).List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the nodes: %w", err)
+	}
+	deleted := slices.DeleteFunc(nodesOf(c), func(name string) bool { _, exists := c.Nodes[name]; return exists })
+	tolerated, nodes := collectTolerations(c), make(scheduling.Nodes, 0, len(list.Items))
+	for i := range list.Items {
+		node := &list.Items[i]
+		if !runsLinux(node) || slices.Contains(deleted, node.Name) {
+			continue
+		}
+		if _, known := c.Nodes[node.Name]; !known {
+			c.Nodes[node.Name] = nodeFor(node, tolerated)
+		}
+		nodes = append(nodes, scheduling.Node{Node: node, State: c.Nodes[node.Name]})
+	}
+	c.NodesListed = true
+	return nodes, nil
 }
 
 // readPlaces reads where members could run, as far as that matters now.
@@ -63,10 +89,23 @@ func nodesOf(c *state.Cluster) []string {
 	return names
 }
 
+// collectTolerations returns the members' tolerations. Admission may add some, for a RuntimeClass or a namespace, so
+// the tolerations of the existing Pods count as well.
+func collectTolerations(c *state.Cluster) []corev1.Toleration {
+	var list []corev1.Toleration
+	if t := c.Object.Spec.PodTemplate; t != nil && t.Spec != nil {
+		list = append(list, t.Spec.Tolerations...)
+	}
+	for _, p := range c.Pods() {
+		list = append(list, p.Tolerations...)
+	}
+	return list
+}
+
 // nodeFor is a node as members with these tolerations see it.
 func nodeFor(node *corev1.Node, tolerated []corev1.Toleration) state.Node {
 	n := NodeState(node)
-	n.Repels = repelsMembers(node, tolerated)
+	n.Repels = scheduling.Repels(node, tolerated)
 	return n
 }
 

@@ -8,9 +8,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/scheduling"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -22,7 +22,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 			return err
 		}
 	}
-	var nodes []corev1.Node
+	var nodes scheduling.Nodes
 	for i := range c.Members {
 		m := &c.Members[i]
 		if m.Volume == nil || m.Volume.PersistentVolume == "" {
@@ -44,7 +44,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
 		m.Volume.PV.Path = pathOf(pv)
-		m.Volume.PV.Excluded = excludesHosts(c.Object, nodes, m.Volume.PV.Hosts)
+		m.Volume.PV.Excluded = nodes.Excluded(c.Object, m.Volume.PV.Hosts)
 	}
 	return nil
 }
@@ -52,7 +52,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 // findMemberHosts finds the hosts of a member's volume.
 // Invariant: the cached list alone never decides that its own node can no longer attach it.
 func findMemberHosts(
-	ctx context.Context, reader client.Reader, pv *corev1.PersistentVolume, nodes []corev1.Node, m *state.Member,
+	ctx context.Context, reader client.Reader, pv *corev1.PersistentVolume, nodes scheduling.Nodes, m *state.Member,
 ) error {
 	if err := findHosts(pv, nodes, m.Volume.PV); err != nil || !m.Volume.PV.NoNode() || m.NodeName() == "" {
 		return err
@@ -61,17 +61,17 @@ func findMemberHosts(
 	if err := reader.Get(ctx, client.ObjectKey{Name: m.NodeName()}, &own); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	return findHosts(pv, []corev1.Node{own}, m.Volume.PV)
+	return findHosts(pv, scheduling.Nodes{{Node: &own}}, m.Volume.PV)
 }
 
 // mayStay reports whether the spec is known to admit the member's node.
 func (o *Observer) mayStay(ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member) bool {
 	var node corev1.Node
-	if !limitsNodes(c.Object) {
+	if !scheduling.LimitsNodes(c.Object) {
 		return true
 	}
 	return cmp.Or(o.Cache, reader).Get(ctx, client.ObjectKey{Name: m.NodeName()}, &node) == nil &&
-		!excludesHosts(c.Object, []corev1.Node{node}, []string{node.Name})
+		!scheduling.Nodes{{Node: &node}}.Excluded(c.Object, []string{node.Name})
 }
 
 func onMissingNode(c *state.Cluster, m *state.Member) bool {
@@ -114,26 +114,6 @@ func boundPV(ctx context.Context, reader client.Reader, v *state.Volume) (*corev
 	return &pv, nil
 }
 
-// listNodes lists all nodes that can run etcd, and adds them to those that are known. They must not be changed.
-// The list comes from the cache, so it does not override what was read about a member's own node.
-func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state.Cluster) ([]corev1.Node, error) {
-	var list corev1.NodeList
-	if err := cmp.Or(o.Cache, reader).List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list the nodes: %w", err)
-	}
-	deleted := slices.DeleteFunc(nodesOf(c), func(name string) bool { _, exists := c.Nodes[name]; return exists })
-	nodes := slices.DeleteFunc(list.Items, func(n corev1.Node) bool {
-		return !runsLinux(&n) || slices.Contains(deleted, n.Name)
-	})
-	tolerated := collectTolerations(c)
-	for i := range nodes {
-		if _, known := c.Nodes[nodes[i].Name]; !known {
-			c.Nodes[nodes[i].Name] = nodeFor(&nodes[i], tolerated)
-		}
-	}
-	return nodes, nil
-}
-
 // isZonal reports whether the volume's affinity names no single host. A storage driver may do that with a label of its
 // own, whose value is the name of the volume's last node.
 func isZonal(pv *corev1.PersistentVolume, node string) bool {
@@ -147,25 +127,9 @@ func isZonal(pv *corev1.PersistentVolume, node string) bool {
 	})
 }
 
-// findHosts finds the nodes that the volume's affinity admits, as the scheduler does.
-func findHosts(pv *corev1.PersistentVolume, nodes []corev1.Node, into *state.PV) error {
+// findHosts finds the nodes that can attach the volume.
+func findHosts(pv *corev1.PersistentVolume, nodes scheduling.Nodes, into *state.PV) (err error) {
 	into.Searched = true
-	var selector *nodeaffinity.LazyErrorNodeSelector
-	if affinity := pv.Spec.NodeAffinity; affinity != nil && affinity.Required != nil {
-		selector = nodeaffinity.NewLazyErrorNodeSelector(affinity.Required)
-	}
-	for i := range nodes {
-		if selector != nil {
-			matches, err := selector.Match(&nodes[i])
-			if err != nil {
-				return fmt.Errorf("its node affinity: %w", err)
-			}
-			if !matches {
-				continue
-			}
-		}
-		into.Hosts = append(into.Hosts, nodes[i].Name)
-	}
-	slices.Sort(into.Hosts)
-	return nil
+	into.Hosts, err = nodes.Attaching(scheduling.VolumeAffinity(pv))
+	return err
 }

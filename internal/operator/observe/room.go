@@ -2,20 +2,19 @@ package observe
 
 import (
 	"context"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/scheduling"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // readRoom finds out whether any node has room for a member that is to get more cpu or memory, or whose node can never
 // give it as much as the spec asks for. Only then does it help to create the Pod again.
 func (o *Observer) readRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	var nodes []corev1.Node
+	var nodes scheduling.Nodes
 	for i := range c.Members {
 		m := &c.Members[i]
 		if m.Pod == nil || (!m.Pod.Resize.Infeasible && !m.Pod.Resize.TooLarge && !asksForMore(c, m.Pod)) {
@@ -27,12 +26,12 @@ func (o *Observer) readRoom(ctx context.Context, reader client.Reader, c *state.
 				return err
 			}
 		}
-		admitted, err := filterEligibleNodes(ctx, reader, c, m, nodes)
+		request, err := requestOf(ctx, reader, c, *m)
 		if err != nil {
 			return err
 		}
-		wanted := member.Requests(c.Object)
-		m.Pod.Resize.Room = slices.ContainsFunc(admitted, func(n corev1.Node) bool { return hasCapacity(n, wanted) })
+		request.Separation = nil // a larger Pod is as far from the others as before
+		m.Pod.Resize.Room = len(nodes.Hosts(request, nil)) > 0
 	}
 	return nil
 }
@@ -41,43 +40,19 @@ func asksForMore(c *state.Cluster, p *state.Pod) bool {
 	return member.Edited(c.Object, p.Version, p.Applied).More
 }
 
-// filterEligibleNodes returns the nodes that could run the member: they accept new Pods, the spec admits them, and the
-// member's volume can be attached there.
-func filterEligibleNodes(
-	ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member, nodes []corev1.Node,
-) ([]corev1.Node, error) {
-	// A PVC that is not bound yet follows the Pod to any node.
-	var hosts []string
-	bound := m.Volume != nil && m.Volume.PersistentVolume != ""
-	if bound {
-		pv, err := boundPV(ctx, reader, m.Volume)
-		if err != nil || pv == nil {
-			return nil, err
-		}
-		var disk state.PV
-		if err := findHosts(pv, nodes, &disk); err != nil {
-			return nil, err
-		}
-		hosts = disk.Hosts
+// requestOf returns what the member's next Pod asks of its node, if it gets the spec.
+func requestOf(
+	ctx context.Context, reader client.Reader, c *state.Cluster, m state.Member,
+) (scheduling.Request, error) {
+	request := scheduling.ForMember(c.Object)
+	if m.Volume == nil || m.Volume.PersistentVolume == "" {
+		return request, nil // a PVC that is not bound yet follows the Pod to any node
 	}
-	required := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{})
-	if t := c.Object.Spec.PodTemplate; t != nil && t.Spec != nil {
-		required = nodeaffinity.NewRequiredNodeAffinity(t.Spec.NodeSelector, t.Spec.Affinity)
+	pv, err := boundPV(ctx, reader, m.Volume)
+	if pv == nil {
+		request.Volume = &corev1.NodeSelector{} // which selects no node
+	} else {
+		request.Volume = scheduling.VolumeAffinity(pv)
 	}
-	return slices.DeleteFunc(slices.Clone(nodes), func(n corev1.Node) bool {
-		fits, err := required.Match(&n)
-		s := c.Nodes[n.Name]
-		open := s.Ready && !s.Unschedulable && !s.Repels
-		return err != nil || !fits || !open || (bound && !slices.Contains(hosts, n.Name))
-	}), nil
-}
-
-// hasCapacity reports whether the node's allocatable resources cover the requests. It ignores what other Pods use.
-func hasCapacity(n corev1.Node, wanted corev1.ResourceList) bool {
-	for name, quantity := range wanted {
-		if allocatable := n.Status.Allocatable[name]; allocatable.Cmp(quantity) < 0 {
-			return false
-		}
-	}
-	return true
+	return request, err
 }

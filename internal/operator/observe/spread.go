@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/scheduling"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -23,32 +23,28 @@ func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state
 	if err != nil {
 		return err
 	}
-	// A new member has no volume yet that would tie it to a node.
-	admitted, err := filterEligibleNodes(ctx, reader, c, &state.Member{}, nodes)
-	if err != nil {
-		return err
+	request, taken := scheduling.ForMember(c.Object), nodesOf(c)
+	request.Separation = nil
+	free := slices.DeleteFunc(nodes.Hosts(request, nil), func(name string) bool { return slices.Contains(taken, name) })
+	if len(free) == 0 {
+		return nil
 	}
-	taken := nodesOf(c)
-	for _, n := range admitted {
-		if !slices.Contains(taken, n.Name) && hasCapacity(n, member.Requests(c.Object)) &&
-			(c.Spare == "" || n.Name < c.Spare) {
-			c.Spare = n.Name
-		}
-	}
-	return findMovable(ctx, reader, c, slices.DeleteFunc(admitted, func(n corev1.Node) bool { return n.Name != c.Spare }))
+	c.Spare = free[0]
+	return findMovable(ctx, reader, c, nodes)
 }
 
 // findMovable finds the members of the crowded node that could restart on the spare one with their volumes.
-func findMovable(ctx context.Context, reader client.Reader, c *state.Cluster, spare []corev1.Node) error {
+func findMovable(ctx context.Context, reader client.Reader, c *state.Cluster, nodes scheduling.Nodes) error {
 	for _, m := range c.Voters() {
-		if len(spare) == 0 || m.Volume == nil || m.NodeName() != c.CrowdedNode() {
+		if m.Volume == nil || m.NodeName() != c.CrowdedNode() {
 			continue
 		}
-		hosts, err := filterEligibleNodes(ctx, reader, c, &m, spare)
+		request, err := requestOf(ctx, reader, c, m)
 		if err != nil {
 			return err
 		}
-		if len(hosts) > 0 {
+		request.Separation = nil
+		if slices.Contains(nodes.Hosts(request, nil), c.Spare) {
 			c.Movable = append(c.Movable, m.Name)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/scheduling"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -62,7 +63,7 @@ func (o *Observer) readSupply(
 	ctx context.Context, reader client.Reader, c *state.Cluster, class string,
 ) (state.Supply, error) {
 	unbound, static, err := diagnosis.Reader{Live: o.Live}.UnboundPVs(ctx, cmp.Or(o.Cache, reader), class)
-	var nodes []corev1.Node
+	var nodes scheduling.Nodes
 	if static && len(unbound) > 0 {
 		nodes, err = o.listNodes(ctx, reader, c)
 	}

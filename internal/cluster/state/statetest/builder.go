@@ -53,7 +53,7 @@ func Fresh() *Builder {
 				Replicas: ptr.To[int32](3), TLS: &v1alpha1.TLSSpec{Mode: ptr.To(v1alpha1.TLSDisabled)},
 			},
 		},
-		Nodes: map[string]state.Node{},
+		Nodes: map[string]state.Node{}, NodesListed: true,
 	}}
 }
 

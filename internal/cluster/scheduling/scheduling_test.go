@@ -1,4 +1,4 @@
-package observe
+package scheduling
 
 import (
 	"testing"
@@ -9,11 +9,11 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestUnfit(t *testing.T) {
-	node := func(name, zone string) corev1.Node {
-		return corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"zone": zone}}}
+func TestExcluded(t *testing.T) {
+	node := func(name, zone string) Node {
+		return Node{Node: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"zone": zone}}}}
 	}
-	nodes := []corev1.Node{node("a-1", "a"), node("a-2", "a"), node("b-1", "b")}
+	nodes := Nodes{node("a-1", "a"), node("a-2", "a"), node("b-1", "b")}
 	selector := func(zone string) v1alpha1.PodSpec {
 		return v1alpha1.PodSpec{NodeSelector: map[string]string{"zone": zone}}
 	}
@@ -48,7 +48,7 @@ func TestUnfit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{PodTemplate: &v1alpha1.PodTemplate{Spec: &row.spec}}}
-			if got := excludesHosts(c, nodes, row.hosts); got != row.want {
+			if got := nodes.Excluded(c, row.hosts); got != row.want {
 				t.Errorf("excluded is %t, want %t", got, row.want)
 			}
 		})
