@@ -65,7 +65,7 @@ func (nodes Nodes) Hosts(r Request, others Placement) []string {
 	return names
 }
 
-func takesPods(n Node) bool { return n.State.Ready && !n.State.Unschedulable && !n.State.Repels }
+func takesPods(n Node) bool { return n.State.TakesPods() }
 
 func (r Request) matches(n Node) bool {
 	matches, err := r.Affinity.Match(n.Node)

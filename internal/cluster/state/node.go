@@ -22,6 +22,10 @@ type Node struct {
 	Repels bool
 }
 
+// TakesPods reports whether the scheduler would put a member on the node, if it has room. A node that came back keeps
+// its out-of-service taint until an administrator removes it.
+func (n Node) TakesPods() bool { return n.Ready && !n.Unschedulable && !n.OutOfService && !n.Repels }
+
 // CountNodesIn counts the known nodes of a zone, and those that are ready.
 func (c *Cluster) CountNodesIn(zone string) (all, ready int) {
 	for _, n := range c.Nodes {

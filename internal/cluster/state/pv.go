@@ -64,7 +64,6 @@ func (v Volume) WhyAtRisk() string {
 // CanAttachElsewhere reports whether the volume can be attached to another node that is ready for new Pods.
 func (c *Cluster) CanAttachElsewhere(v *Volume, besides string) bool {
 	return v != nil && v.PV != nil && slices.ContainsFunc(v.PV.Hosts, func(name string) bool {
-		n, exists := c.Nodes[name]
-		return exists && name != besides && n.Ready && !n.Unschedulable && !n.OutOfService && !n.Repels
+		return name != besides && c.Nodes[name].TakesPods()
 	})
 }

@@ -32,8 +32,8 @@ func TestReadReplacementRoom(t *testing.T) {
 		ours   = apart + "labelSelector: {matchLabels: {quorate.dev/cluster: demo}}}]}}"
 	)
 	for name, row := range map[string]struct {
-		spec, spareIn, class string
-		room                 bool
+		spec, spareIn, taint, class string
+		room                        bool
 	}{
 		"by default, members share a node": {room: true},
 		"a soft spread":                    {spec: spread + "ScheduleAnyway}]", room: true},
@@ -45,6 +45,7 @@ func TestReadReplacementRoom(t *testing.T) {
 		"no node has the label":            {spec: "topologySpreadConstraints: [{topologyKey: rack, maxSkew: 1, whenUnsatisfiable: DoNotSchedule}]"},
 		"anti-affinity":                    {spec: ours},
 		"anti-affinity and a free node":    {spec: ours, spareIn: "a", room: true},
+		"the free node is out of service":  {spec: ours, spareIn: "a", taint: corev1.TaintNodeOutOfService},
 		"anti-affinity to other Pods":      {spec: apart + "labelSelector: {matchLabels: {app: db}}}]}}", room: true},
 		"no free PersistentVolume":         {class: "static", spareIn: "c"},
 	} {
@@ -59,7 +60,11 @@ func TestReadReplacementRoom(t *testing.T) {
 				nodeInZone(c.Members[1].NodeName(), "b", "True"), nodeInZone(c.Members[2].NodeName(), "c", "Unknown"),
 				&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "static"}, Provisioner: "kubernetes.io/no-provisioner"})
 			if row.spareIn != "" {
-				b.WithObjects(nodeInZone("spare", row.spareIn, "True"))
+				spare := nodeInZone("spare", row.spareIn, "True")
+				if row.taint != "" {
+					spare.Spec.Taints = []corev1.Taint{{Key: row.taint, Effect: corev1.TaintEffectNoExecute}}
+				}
+				b.WithObjects(spare)
 			}
 			o := &Observer{Live: b.Build()}
 			if err := o.readNodes(t.Context(), o.Live, c); err != nil {
