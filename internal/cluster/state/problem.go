@@ -40,7 +40,7 @@ func (c *Cluster) OnlyHost(v Volume) string {
 	if v.PV == nil || v.PV.Zonal || v.PV.Excluded || len(v.PV.Hosts) != 1 {
 		return ""
 	}
-	if n := c.Nodes[v.PV.Hosts[0]]; !n.Ready || n.Unschedulable {
+	if !c.Nodes[v.PV.Hosts[0]].TakesPods() {
 		return ""
 	}
 	return v.PV.Hosts[0]
