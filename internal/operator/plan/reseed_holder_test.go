@@ -105,10 +105,12 @@ func TestReseed_Holder_PlacesFirstMember(t *testing.T) {
 		node                state.Node
 		required, preferred string
 	}{
-		"it prefers the holder's node": {node: state.Node{Ready: true}, preferred: "node-0"},
-		"it must see the lock":         {node: state.Node{Ready: true}, locks: true, required: "node-0"},
-		"not a cordoned node":          {node: state.Node{Ready: true, Unschedulable: true}},
-		"an unready node is a fence":   {required: "node-0"},
+		"it prefers the holder's node":   {node: state.Node{Ready: true}, preferred: "node-0"},
+		"it must see the lock":           {node: state.Node{Ready: true}, locks: true, required: "node-0"},
+		"not a cordoned node":            {node: state.Node{Ready: true, Unschedulable: true}},
+		"nor a tainted one":              {node: state.Node{Ready: true, Repels: true}, locks: true},
+		"nor one that is out of service": {node: state.Node{Ready: true, OutOfService: true}, locks: true},
+		"an unready node is a fence":     {required: "node-0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := statetest.Formed(1).Unlisted().NotServing().NoPod(0).With(onNodes(2)).Build()

@@ -106,10 +106,9 @@ func AdmissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	return AdmissionPause - age
 }
 
-// TakesPods reports whether the node is ready and not cordoned, as far as the operator may know.
+// TakesPods is state.Node.TakesPods, and true if the operator may not read nodes.
 func TakesPods(c *state.Cluster, node string) bool {
-	n := c.Nodes[node]
-	return c.Nodes == nil || (n.Ready && !n.Unschedulable)
+	return c.Nodes == nil || c.Nodes[node].TakesPods()
 }
 
 // FirstNodeTime is how long the first member of a new cluster waits for the node on which its volume was filled.
