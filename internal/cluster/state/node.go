@@ -35,8 +35,9 @@ func (c *Cluster) CountNodesIn(zone string) (all, ready int) {
 	return all, ready
 }
 
-// ZoneIsDown reports whether a zone has several nodes, of which none is ready.
+// ZoneIsDown reports whether a zone has several nodes, of which none is ready. The members' own nodes do not
+// show that.
 func (c *Cluster) ZoneIsDown(zone string) bool {
 	all, ready := c.CountNodesIn(zone)
-	return zone != "" && all > 1 && ready == 0
+	return c.NodesListed && zone != "" && all > 1 && ready == 0
 }

@@ -23,3 +23,12 @@ func TestOnlyHost_MustTakePods(t *testing.T) {
 		}
 	}
 }
+
+func TestZoneIsDown_NeedsAllNodes(t *testing.T) {
+	for _, listed := range []bool{false, true} {
+		c := &state.Cluster{Nodes: map[string]state.Node{"x": {Zone: "a"}, "y": {Zone: "a"}}, NodesListed: listed}
+		if c.ZoneIsDown("a") != listed {
+			t.Errorf("all nodes were listed: %t, but the zone is down: %t", listed, !listed)
+		}
+	}
+}

@@ -79,7 +79,7 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 }
 
 func TestRepair_OnlyAVoterWithAVolumeWaitsForItsZone(t *testing.T) {
-	c := &state.Cluster{Object: statetest.Formed(3).Build().Object, Nodes: map[string]state.Node{"x": {Zone: "a"}, "y": {Zone: "a"}}}
+	c := &state.Cluster{Object: statetest.Formed(3).Build().Object, Nodes: map[string]state.Node{"x": {Zone: "a"}, "y": {Zone: "a"}}, NodesListed: true}
 	pod, volume := &state.Pod{Node: "x"}, &state.Volume{Node: "x"}
 	for name, row := range map[string]struct {
 		member state.Member
