@@ -30,7 +30,7 @@ func TestFindColocated(t *testing.T) {
 	for name, tc := range map[string]struct {
 		spec, members, nodes string
 		movable, proven      bool
-		tainted              string
+		tainted, small       string
 		want                 []int
 		newNodeHelps         bool
 	}{
@@ -38,6 +38,7 @@ func TestFindColocated(t *testing.T) {
 		"two volumes in one zone":                     {spec: anti("demo"), members: "aab", nodes: "abc", want: []int{1}},
 		"volumes that can follow":                     {spec: anti("demo"), members: "aaa", nodes: "abc", movable: true},
 		"room for only one to move":                   {spec: anti("demo"), members: "aaa", nodes: "ab", movable: true, want: []int{1}},
+		"the third node is too small":                 {spec: anti("demo"), members: "aaa", nodes: "abc", movable: true, small: "c", want: []int{1}},
 		"a rule about other Pods":                     {spec: anti("other"), members: "aaa", nodes: "abc"},
 		"no edit":                                     {spec: anti("demo"), members: "aaa", nodes: "abc", proven: true},
 		"all are relocated anyway":                    {spec: anti("demo") + "\nnodeSelector: {zone: b}", members: "aaa", nodes: "abc"},
@@ -64,6 +65,9 @@ func TestFindColocated(t *testing.T) {
 			for _, n := range tc.nodes {
 				node := nodeIn(string(n), string(n), corev1.ConditionTrue)
 				node.Labels[corev1.LabelHostname] = node.Name
+				if node.Name != tc.small {
+					node.Status.Allocatable = member.Requests(c.Object)
+				}
 				if node.Name == tc.tainted {
 					node.Spec.Taints = []corev1.Taint{{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule}}
 				}

@@ -32,7 +32,6 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		if err != nil {
 			return err
 		}
-		request.Resources = nil
 		voters, disks = append(voters, scheduling.Voter{Node: m.NodeName(), Request: request}), append(disks, m.Volume.PV)
 	}
 	for i, move := range nodes.Rollout(voters) {
