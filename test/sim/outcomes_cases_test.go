@@ -150,6 +150,8 @@ func addedSeparation() []situation {
 	later := adds(requireNodes)
 	later[30] = nodeIsAdded
 	whileCordoned := timeline{0: inTurn(nodeIsCordoned, adds(spreadOver(corev1.LabelHostname))[0]), 60: nodeIsUncordoned}
+	advised := adds(requireZones)
+	advised[2], advised[15] = colocatedMemberIsReplaced, colocatedMemberIsReplaced
 	tainted := adds(requireZones)
 	tainted[5] = func(p *nodePool) { p.kube.taint("node-0", true) }
 	tainted[20] = func(p *nodePool) { p.kube.taint("node-0", false) }
@@ -165,6 +167,7 @@ func addedSeparation() []situation {
 			adds(spreadOver(corev1.LabelHostname)), only(fixedSize)},
 		{"a spread is added while a node is cordoned for 60; required nodes", zonal("aaa"), 3, requireNodes, whileCordoned, withAndWithout},
 		{"zones are required later; in one zone, whose node is tainted from 5 to 20", zonal("a"), 3, defaultPlacement, tainted, only(fixedSize)},
+		{"zones are required later; in one zone, and members are replaced as advised", zonal("a"), 3, defaultPlacement, advised, only(atMinimum)},
 		{"zones are required later; in two zones", zonal("aab"), 3, defaultPlacement, adds(requireZones), only(atMinimum)},
 	}
 }

@@ -1,9 +1,12 @@
 package sim
 
 import (
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // victimNode is the first node of zone a that had a member when it was first asked for.
@@ -46,6 +49,13 @@ func inTurn(events ...func(*nodePool)) func(*nodePool) {
 		for _, event := range events {
 			event(p)
 		}
+	}
+}
+
+// colocatedMemberIsReplaced runs the plugin's command that the status gives, if any.
+func colocatedMemberIsReplaced(p *nodePool) {
+	if found := regexp.MustCompile(`quorate replace demo (demo-\d)`).FindStringSubmatch(describeStatus(p.cluster())); found != nil {
+		p.annotate(v1alpha1.AnnotationReplaceMember, p.memberID(found[1]))
 	}
 }
 

@@ -118,24 +118,9 @@ func splitCells(line string) []string {
 }
 
 // releasedOutcomes is the table of the released operator.
-const releasedOutcomes = "938feec3"
+const releasedOutcomes = "30f3af31"
 
-// The operator cannot tell these cases from others in which the same decision heals the cluster.
-const (
-	replacesWithoutRoom = "an outage above 30 minutes looks like a hung node that an autoscaler would replace"
-	triesSeparation     = "a pool that adds no node looks like one that does"
-)
-
-var acceptedCosts = map[string]string{
-	"a node hangs; required zones | none":                                   replacesWithoutRoom,
-	"a node is off for 50; required nodes | none":                           replacesWithoutRoom,
-	"a zone of one node is down for 50; required zones | at its minimum":    replacesWithoutRoom,
-	"a zone of one node is down for 50; required zones | above its minimum": replacesWithoutRoom,
-	"a zone is down for 50; five, required nodes | none":                    replacesWithoutRoom,
-	"separate nodes are required later; on two nodes | none":                triesSeparation,
-	"separate nodes are required later; on one node | adds only one node":   triesSeparation,
-	"separate nodes are required later; a node is added at 30 | none":       triesSeparation,
-}
+var acceptedCosts = map[string]string{}
 
 func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {
 	s := situation{hardware: zonal("abc"), replicas: 3, spec: requireNodes, events: timeline{0: nodeHangs, 28: nodeBoots}}
