@@ -75,7 +75,7 @@ func (b *countingBucket) List(_ context.Context, prefix string, skip store.Skip)
 			}
 		}
 	}
-	return l.Objects, nil
+	return l.Objects(), nil
 }
 
 func (b *countingBucket) Delete(_ context.Context, name string) error {

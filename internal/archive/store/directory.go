@@ -9,7 +9,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 )
@@ -95,8 +94,7 @@ func (d *Directory) List(_ context.Context, prefix string, skip Skip) ([]Object,
 	if err != nil {
 		return nil, fmt.Errorf("list the archive: %w", err)
 	}
-	slices.SortFunc(found, func(a, b Object) int { return strings.Compare(a.Name, b.Name) })
-	return slices.DeleteFunc(found, func(o Object) bool { return skip != nil && skip(o.Name) != "" }), nil
+	return Select(found, skip), nil
 }
 
 // walkFolder returns the objects below a folder. Invariant: an entry that is deleted meanwhile hides no other entry.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"slices"
 	"strings"
 	"sync"
 )
@@ -109,11 +108,7 @@ func (p *places) List(ctx context.Context, prefix string, skip Skip) ([]Object, 
 		}
 		found = append(found, objects...)
 	}
-	if len(used) > 1 {
-		slices.SortStableFunc(found, func(a, b Object) int { return strings.Compare(a.Name, b.Name) })
-		found = slices.CompactFunc(found, func(a, b Object) bool { return a.Name == b.Name })
-	}
-	return found, nil
+	return Select(found, nil), nil
 }
 
 func (p *places) Delete(ctx context.Context, name string) error {

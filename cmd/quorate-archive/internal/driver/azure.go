@@ -48,7 +48,7 @@ func openAzure(d v1alpha1.AzureDestination, secret keys) (*azureContainer, error
 
 // azureClient takes the key or the signature of a Secret, or else the identity of the Pod.
 func azureClient(account, address string, values map[string]string) (*container.Client, error) {
-	options := &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: storeClient(0)}}
+	options := &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: storeClient(false)}}
 	if key := values["AZURE_STORAGE_KEY"]; key != "" {
 		shared, err := container.NewSharedKeyCredential(account, key)
 		if err != nil {
@@ -136,12 +136,12 @@ func (c *azureContainer) List(ctx context.Context, prefix string, skip store.Ski
 			return nil, errors.New("the answer of the store is not a listing: check its endpoint")
 		}
 		for _, b := range page.Segment.BlobItems {
-			if ptr.Deref(b.Properties.ResourceType, "") != "directory" && (skip == nil || skip(*b.Name) == "") {
+			if ptr.Deref(b.Properties.ResourceType, "") != "directory" {
 				found = append(found, store.Object{Name: *b.Name, Size: ptr.Deref(b.Properties.ContentLength, 0)})
 			}
 		}
 	}
-	return found, nil
+	return store.Select(found, skip), nil
 }
 
 // Delete removes an object.
@@ -188,7 +188,7 @@ func (c *azureContainer) explain(err error) error {
 // quoteAzure keeps the first line of the message. The whole error is a page long, and differs at every attempt.
 func quoteAzure(answer *azcore.ResponseError) error {
 	var body struct{ Message string }
-	quote := answer.ErrorCode
+	quote := cmp.Or(answer.ErrorCode, http.StatusText(answer.StatusCode)) // a proxy's answer has no code
 	if runtime.UnmarshalAsXML(answer.RawResponse, &body) == nil && body.Message != "" {
 		line, _, _ := strings.Cut(body.Message, "\n")
 		quote += ": " + line

@@ -77,6 +77,15 @@ func TestAzure_ListSkipsDirectories(t *testing.T) {
 	}
 }
 
+func TestAzure_RefusalWithoutCode(t *testing.T) {
+	t.Parallel()
+	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"}))
+	c := azureAnswers(t, secret, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
+	if _, err := c.List(t.Context(), "", nil); !errors.Is(err, store.ErrRefused) || !strings.Contains(err.Error(), "(Forbidden)") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
 func TestAzure_ReloadsSASToken(t *testing.T) {
 	t.Parallel()
 	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=old"}))

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"time"
 
 	"cloud.google.com/go/auth"
 	"cloud.google.com/go/auth/credentials"
@@ -18,8 +17,6 @@ import (
 	"google.golang.org/api/googleapi"
 	"google.golang.org/api/option"
 	"google.golang.org/api/storage/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -34,9 +31,6 @@ type googleBucket struct {
 
 // googleKey names the file with the key of a service account, which is the content of a Secret.
 const googleKey = "GOOGLE_APPLICATION_CREDENTIALS"
-
-// googleResends gives a request three attempts, as the S3 client does. Google's client makes one.
-const googleResends = 2
 
 func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 	b := &googleBucket{name: d.Bucket, client: &current[*storage.ObjectsService]{
@@ -56,7 +50,7 @@ func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 // googleClient uses the key that the environment specifies. Without a key, Google provides the Pod's identity.
 func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	identity, err := credentials.DetectDefault(&credentials.DetectOptions{
-		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true, Client: storeClient(0),
+		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true, Client: storeClient(false),
 	})
 	switch hasKey := os.Getenv(googleKey) != ""; {
 	case err != nil && hasKey:
@@ -67,7 +61,7 @@ func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	case !hasKey:
 		identity.TokenProvider = googleIdentity{identity.TokenProvider}
 	}
-	client := storeClient(googleResends)
+	client := storeClient(true) // Google's client makes only one attempt
 	if err := httptransport.AddAuthorizationMiddleware(client, identity); err != nil {
 		return nil, fmt.Errorf("prepare connections to the store: %w", err)
 	}
@@ -114,11 +108,7 @@ func (b *googleBucket) openRest(ctx context.Context, name string, offset int64) 
 	if offset > 0 {
 		call.Header().Set("Range", rangeFrom(offset))
 	}
-	var answer *http.Response
-	err = retryUnavailable(func() (err error) {
-		answer, err = call.Download() //nolint:bodyclose // who reads it closes it
-		return err
-	})
+	answer, err := call.Download() //nolint:bodyclose // who reads it closes it
 	if answers(err, http.StatusNotFound) {
 		// A missing bucket is reported in the same way.
 		if _, listErr := objects.List(b.name).MaxResults(1).Context(ctx).Do(); answers(listErr, http.StatusNotFound) {
@@ -145,7 +135,7 @@ func (b *googleBucket) List(ctx context.Context, prefix string, skip store.Skip)
 	if err != nil {
 		return nil, b.explain(err)
 	}
-	return l.Objects, nil
+	return l.Objects(), nil
 }
 
 func listPages(call *storage.ObjectsListCall, l *store.Listing) error {
@@ -153,11 +143,7 @@ func listPages(call *storage.ObjectsListCall, l *store.Listing) error {
 		call.StartOffset(l.From)
 	}
 	for token := ""; ; {
-		var page *storage.Objects
-		err := retryUnavailable(func() (err error) {
-			page, err = call.PageToken(token).Fields("nextPageToken", "items(name,size)").Do()
-			return err
-		})
+		page, err := call.PageToken(token).Fields("nextPageToken", "items(name,size)").Do()
 		if err != nil {
 			return err
 		}
@@ -178,7 +164,7 @@ func (b *googleBucket) Delete(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	err = retryUnavailable(func() error { return objects.Delete(b.name, name).Context(ctx).Do() })
+	err = objects.Delete(b.name, name).Context(ctx).Do()
 	switch {
 	case answers(err, http.StatusNotFound):
 		return nil
@@ -187,15 +173,6 @@ func (b *googleBucket) Delete(ctx context.Context, name string) error {
 	default:
 		return b.explain(err)
 	}
-}
-
-// retryUnavailable retries a few times while the store reports that it is temporarily unavailable.
-func retryUnavailable(request func() error) error {
-	pauses := wait.Backoff{Duration: 500 * time.Millisecond, Factor: 2, Jitter: 0.5, Steps: 4}
-	return retry.OnError(pauses, func(err error) bool {
-		var answer *googleapi.Error
-		return errors.As(err, &answer) && (answer.Code >= 500 || answer.Code == http.StatusTooManyRequests)
-	}, request)
 }
 
 // answers reports whether the error is a response with the status.

@@ -28,7 +28,7 @@ func storeProxy() func(*http.Request) (*url.URL, error) {
 }
 
 // storeClient connects to the storage, or to the service that issues its tokens. Resends is as in transport.
-func storeClient(resends int) *http.Client {
+func storeClient(resends bool) *http.Client {
 	connections := http.DefaultTransport.(*http.Transport).Clone()
 	connections.Proxy = storeProxy()
 	connections.MaxIdleConnsPerHost = archive.ParallelReads

@@ -31,6 +31,8 @@ const (
 	partBytes = 16 << 20
 	// anyContent is the type of all objects, so that no client guesses one.
 	anyContent = "application/octet-stream"
+	// s3Attempts is how often the client sends a request that fails.
+	s3Attempts = 3
 	// caPath is where the CA of an endpoint is mounted.
 	caPath = "/ca/ca.crt"
 )
@@ -118,7 +120,8 @@ func (b *bucket) newClient(u *url.URL, region string, values map[string]string) 
 		identity = credentials.NewChainCredentials([]credentials.Provider{&b.identity})
 	}
 	client, err := minio.New(u.Host, &minio.Options{
-		Creds: identity, Secure: u.Scheme == "https", Region: region, Transport: newTransport(connections, 0), MaxRetries: 3,
+		Creds: identity, Secure: u.Scheme == "https", Region: region,
+		Transport: newTransport(connections, false), MaxRetries: s3Attempts,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("the endpoint of the store: %w", err)
@@ -260,7 +263,7 @@ func (b *bucket) List(ctx context.Context, prefix string, skip store.Skip) ([]st
 			}
 		}
 	}
-	return l.Objects, b.explain(ctx.Err()) // between two pages, the client ends a canceled listing without an error
+	return l.Objects(), b.explain(ctx.Err()) // between two pages, the client ends a canceled listing without an error
 }
 
 // Delete removes an object.

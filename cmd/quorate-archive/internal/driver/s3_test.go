@@ -40,6 +40,7 @@ func TestS3_ProviderQuirks(t *testing.T) {
 		"Backblaze B2": {RefusesConditions: http.StatusNotImplemented},
 		"Alibaba OSS":  {RefusesConditions: http.StatusBadRequest},
 		"small pages":  {Page: 1},
+		"Storj":        {Unsorted: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -16,12 +16,18 @@ import (
 const (
 	// throttlePatience is how long a store may throttle without serving anything. Ceph counts requests by the minute.
 	throttlePatience = 90 * time.Second
+	// downloadPatience is the same for a download. Under a bandwidth limit, Ceph serves a large object, and then refuses
+	// reads for up to two minutes (rgw_ratelimit.h). A restore that gave up would begin with that object again.
+	downloadPatience = 150 * time.Second
 	// busyPatience is the same for a 503 that gives no reason. A proxy with a rate limit sends that, but so does one
 	// whose store is down, which must be reported quickly.
 	busyPatience = 3 * time.Second
 	// Most limits count requests by the second, so the first pauses are short.
 	shortestPause = 150 * time.Millisecond
 	longestPause  = 5 * time.Second
+	// longestTrusted is the longest Retry-After that is honored at once. MinIO adds "60" to every 429 and 503
+	// (writeErrorResponse in cmd/api-response.go), even if it has room a millisecond later.
+	longestTrusted = 10 * time.Second
 )
 
 // throttle decides how long to wait for a store that limits its rate. All requests share it, so that a store that
@@ -32,18 +38,21 @@ type throttle struct {
 	served, since time.Time
 }
 
-// choosePause returns how long to wait before the request is repeated; 0 if this response is its result.
-func (t *throttle) choosePause(response *http.Response, answer []byte, began, now time.Time) time.Duration {
+// choosePause returns how long to wait before the request is repeated; 0 if this response is its result. First is when
+// the request got its first response.
+func (t *throttle) choosePause(
+	ctx context.Context, response *http.Response, answer []byte, first time.Time,
+) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	deadline := began.Add(throttlePatience)
+	now, start := time.Now(), first
 	switch {
 	case asksToSlowDown(response, answer):
 		if t.since.IsZero() {
 			t.since = now
 		}
-		if t.since.Before(began) {
-			deadline = t.since.Add(throttlePatience)
+		if t.since.Before(first) {
+			start = t.since
 		}
 	case response.StatusCode == http.StatusServiceUnavailable:
 		if now.Sub(t.served) > busyPatience {
@@ -56,11 +65,27 @@ func (t *throttle) choosePause(response *http.Response, answer []byte, began, no
 		}
 		return 0
 	}
-	pause := spreadPause(response, now.Sub(began))
-	if now.Add(pause).After(deadline) {
+	asked := retryAfter(response)
+	left := choosePatience(ctx, asked) - now.Sub(start)
+	return max(0, min(left, spreadPause(asked, now.Sub(first))))
+}
+
+// retryAfter returns how long the store asks to wait; 0 if it does not say.
+func retryAfter(response *http.Response) time.Duration {
+	seconds, err := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16)
+	if err != nil {
 		return 0
 	}
-	return pause
+	return time.Duration(seconds) * time.Second
+}
+
+// choosePatience returns how long a request may be refused. It leaves out a wait that the store asks for, but that
+// could not be completed, so a store that asks for ten minutes is reported at once.
+func choosePatience(ctx context.Context, asked time.Duration) time.Duration {
+	if isDownload(ctx) {
+		return downloadPatience.Truncate(asked)
+	}
+	return throttlePatience.Truncate(asked)
 }
 
 // asksToSlowDown recognizes the answers of GCS and R2 (429), S3 and its relatives (SlowDown), and Azure (ServerBusy).
@@ -96,12 +121,11 @@ func TryFor(ctx context.Context, timeout time.Duration, requests func(context.Co
 }
 
 // spreadPause grows with the time that a request has waited, and is random, so that parallel reads do not return at
-// once. It is never shorter than the store asks for.
-func spreadPause(response *http.Response, waited time.Duration) time.Duration {
-	pause := min(max(waited/3, shortestPause), longestPause)
-	spread := rand.N(pause)
-	if seconds, err := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16); err == nil {
-		pause = max(pause, time.Duration(seconds)*time.Second)
+// once. It grows toward a long Retry-After only while the store keeps refusing.
+func spreadPause(asked, waited time.Duration) time.Duration {
+	if asked > longestTrusted {
+		asked = min(asked, waited)
 	}
-	return pause + spread
+	pause := min(max(waited/3, shortestPause), longestPause)
+	return max(pause, asked) + rand.N(pause)
 }

@@ -2,13 +2,12 @@ package driver
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net/http"
-	"net/http/httptrace"
 	"runtime"
-	"sync/atomic"
 	"time"
 )
 
@@ -20,13 +19,12 @@ const maxAnswer = 64 << 20
 type transport struct {
 	next             http.RoundTripper
 	silence, perByte time.Duration
-	// resends is how often a request is sent again after its connection broke or went silent. It is 0 for a client that
-	// does so by itself.
-	resends  int
+	// resends means that the client makes only one attempt, so the transport also repeats a request that fails.
+	resends  bool
 	throttle throttle
 }
 
-func newTransport(next http.RoundTripper, resends int) *transport {
+func newTransport(next http.RoundTripper, resends bool) *transport {
 	return &transport{next: next, silence: silenceLimit, perByte: slowestByte, resends: resends}
 }
 
@@ -36,40 +34,31 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	began := time.Now()
-	resends := t.resends
+	ctx := request.Context()
+	var firstResponse time.Time
+	var failures int
 	for {
-		var connected atomic.Bool
-		attempt := request
-		if resends > 0 {
-			attempt = noteConnection(request, &connected)
-		}
-		response, answer, err := t.send(attempt)
+		response, answer, err := t.send(request)
 		var pause time.Duration
-		switch {
-		case err == nil:
-			noteThrottling(request.Context(), response, answer)
-			pause = t.throttle.choosePause(response, answer, began, time.Now())
-		case connected.Load(): // a refused connection or a wrong certificate is a lasting error
-			resends--
-			pause = shortestPause
+		if err == nil {
+			firstResponse = cmp.Or(firstResponse, time.Now())
+			noteThrottling(ctx, response, answer)
+			pause = t.throttle.choosePause(ctx, response, answer, firstResponse)
+		}
+		if pause == 0 && t.resends {
+			failures++
+			pause = chooseResendPause(response, err, failures)
 		}
 		if pause == 0 {
 			return response, err
 		}
-		if err := sleep(request.Context(), pause); err != nil {
+		if err := sleep(ctx, pause); err != nil {
 			return nil, err
 		}
 		if request, err = rewind(request); err != nil {
 			return nil, err
 		}
 	}
-}
-
-// noteConnection returns a request that records whether it got a connection.
-func noteConnection(request *http.Request, connected *atomic.Bool) *http.Request {
-	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
-	return request.WithContext(httptrace.WithClientTrace(request.Context(), trace))
 }
 
 // send makes one attempt. It reads the answer unless that is an object, so that a listing which breaks off fails like

@@ -44,11 +44,15 @@ func TestTransport_Throttling(t *testing.T) {
 	}{
 		"a limit for each minute":   {answer: slowDown, idle: forever, lasts: time.Minute, want: 200, least: time.Minute, most: 70 * time.Second},
 		"it says how long to wait":  {answer: slowDown, retryAfter: "7", lasts: time.Second, want: 200, least: 7 * time.Second, most: 8 * time.Second},
+		"MinIO is full briefly":     {answer: slowDown, retryAfter: "60", lasts: time.Millisecond, want: 200, most: time.Second},
+		"MinIO is full for a while": {answer: slowDown, retryAfter: "60", lasts: 5 * time.Second, want: 200, least: 5 * time.Second, most: 12 * time.Second},
+		"its minute is true":        {answer: slowDown, retryAfter: "60", lasts: time.Minute, want: 200, least: time.Minute, most: time.Minute},
 		"it asks for too long":      {answer: slowDown, retryAfter: "600", lasts: forever, want: 503},
 		"it never serves again":     {answer: slowDown, lasts: forever, want: 503, least: 80 * time.Second, most: throttlePatience},
 		"a proxy with a limit":      {lasts: time.Second, want: 200, least: time.Second, most: 2 * time.Second},
 		"a proxy whose store fails": {lasts: forever, want: 503, least: busyPatience, most: 2 * busyPatience},
 		"a proxy without its store": {idle: 10 * time.Second, lasts: forever, want: 503},
+		"MinIO loses its quorum":    {answer: "<Code>SlowDownWrite</Code>", retryAfter: "60", lasts: forever, want: 503, least: busyPatience, most: 3 * busyPatience},
 		"MinIO has lost its quorum": {answer: "<Code>SlowDownWrite</Code>", idle: 10 * time.Second, lasts: forever, want: 503},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -114,7 +118,7 @@ func uploadToBuffer(t *testing.T, content []byte, arrives time.Duration) error {
 			return nil, err
 		}
 		return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, sleep(r.Context(), arrives)
-	}), 0)
+	}), false)
 	response, err := through.RoundTrip(httptest.NewRequestWithContext(t.Context(), http.MethodPut, "/", bytes.NewReader(content)))
 	if err != nil {
 		return err

@@ -29,6 +29,12 @@ func SurvivesFaults(t *testing.T, server string, answers Answers, part int, open
 		silent bool
 	}{
 		"throttled":           {fault: throttle(answers.Throttled)},
+		"full-briefly":        {fault: beFullBriefly},
+		"status-408":          {fault: failOnce(http.StatusRequestTimeout)},
+		"status-500":          {fault: failOnce(http.StatusInternalServerError)},
+		"status-502":          {fault: failOnce(http.StatusBadGateway)},
+		"status-503":          {fault: failOnce(http.StatusServiceUnavailable)},
+		"status-504":          {fault: failOnce(http.StatusGatewayTimeout)},
 		"unanswered":          {fault: leaveUnanswered, silent: true},
 		"response-lost":       {fault: loseResponse},
 		"download-breaks-off": {fault: sendHalf(false)},

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+	"time"
 )
 
 // Answer is an error response.
@@ -62,7 +63,9 @@ type exchange struct {
 	r *http.Request
 	// attempt is 1 when the proxy first sees this request.
 	attempt int
-	store   http.Handler
+	// waited is the time since the request's previous attempt.
+	waited time.Duration
+	store  http.Handler
 }
 
 // fault answers a request in the place of the store, and reports whether it did.
@@ -76,6 +79,7 @@ type proxy struct {
 	mu       sync.Mutex
 	fault    fault
 	attempts map[string]int
+	last     map[string]time.Time
 	injected int
 }
 
@@ -85,7 +89,7 @@ func startProxy(t *testing.T, server string) *proxy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &proxy{attempts: map[string]int{}}
+	p := &proxy{attempts: map[string]int{}, last: map[string]time.Time{}}
 	reverse := httputil.NewSingleHostReverseProxy(target) // it keeps the Host header, which is signed
 	reverse.ModifyResponse = func(r *http.Response) error {
 		if session, err := r.Location(); err == nil { // of an upload to GCS, which must continue through the proxy
@@ -125,7 +129,8 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	request := r.Method + r.URL.String() + r.Header.Get("Content-Range")
 	p.mu.Lock()
 	p.attempts[request]++
-	x := exchange{w: w, r: r, attempt: p.attempts[request], store: p.store}
+	x := exchange{w: w, r: r, attempt: p.attempts[request], waited: time.Since(p.last[request]), store: p.store}
+	p.last[request] = time.Now()
 	inject := p.fault
 	p.injected++ // before the fault, which may not return
 	p.mu.Unlock()
@@ -146,6 +151,31 @@ func throttle(answer Answer) fault {
 		}
 		answer.ServeHTTP(x.w, x.r)
 		return true
+	}
+}
+
+// beFullBriefly answers each first attempt as MinIO does when it has no room for a moment. A driver that then waits
+// for the whole minute gets a lasting error.
+func beFullBriefly(x exchange) bool {
+	switch {
+	case x.attempt == 1:
+		x.w.Header().Set("Retry-After", "60")
+		xmlAnswer(http.StatusTooManyRequests, "TooManyRequests").ServeHTTP(x.w, x.r)
+	case x.attempt == 2 && x.waited >= time.Minute:
+		xmlAnswer(http.StatusTeapot, "WaitedForRetryAfter").ServeHTTP(x.w, x.r)
+	default:
+		return false
+	}
+	return true
+}
+
+// failOnce answers each first attempt with a status alone, as a load balancer does.
+func failOnce(status int) fault {
+	return func(x exchange) bool {
+		if x.attempt == 1 {
+			x.w.WriteHeader(status)
+		}
+		return x.attempt == 1
 	}
 }
 

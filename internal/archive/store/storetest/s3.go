@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/md5"
 	"encoding/hex"
 	"encoding/xml"
@@ -35,6 +36,9 @@ type Habits struct {
 	Keys []string
 	// Page is the page size of listings. 0 means 1000, as at Amazon.
 	Page int
+	// Unsorted lists in the order of a hash of the names, as Storj does with their encryption
+	// (github.com/storj/roadmap/issues/62). rclone 1.73 lists by time (github.com/rclone/rclone/issues/9002).
+	Unsorted bool
 	// Late hides objects created after this time from listings, although they can be read. NetApp StorageGRID does this
 	// (github.com/it-at-m/digiwf-core/issues/1408).
 	Late time.Time
@@ -247,11 +251,11 @@ func (s *S3) serveList(w http.ResponseWriter, r *http.Request) {
 	if most == 0 {
 		most = 1000
 	}
-	after := max(query.Get("start-after"), query.Get("continuation-token"))
-	for _, name := range s.sortedNames() {
+	after := cmp.Or(query.Get("continuation-token"), query.Get("start-after"))
+	for _, name := range s.listedAfter(after) {
 		o := s.objects[name]
 		late := !s.habits.Late.IsZero() && o.written.After(s.habits.Late)
-		if !strings.HasPrefix(name, query.Get("prefix")) || name <= after || late {
+		if !strings.HasPrefix(name, query.Get("prefix")) || late {
 			continue
 		}
 		page.IsTruncated = len(page.Contents) == most
@@ -262,6 +266,19 @@ func (s *S3) serveList(w http.ResponseWriter, r *http.Request) {
 		page.Contents = append(page.Contents, entry{name, len(o.content), o.written.UTC().Format(time.RFC3339)})
 	}
 	writeXML(w, page)
+}
+
+// listedAfter returns the names that follow one in the store's own order, or all of them after "".
+func (s *S3) listedAfter(after string) []string {
+	rank := func(name string) string {
+		if s.habits.Unsorted && name != "" {
+			return computeETag([]byte(name))
+		}
+		return name
+	}
+	names := slices.DeleteFunc(s.sortedNames(), func(name string) bool { return rank(name) <= rank(after) })
+	slices.SortFunc(names, func(a, b string) int { return strings.Compare(rank(a), rank(b)) })
+	return names
 }
 
 func computeETag(content []byte) string {
