@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/dryrun"
 )
 
 const userKind = "EtcdUser"
@@ -115,6 +116,8 @@ func (r *Reconciler) tryHalves(ctx context.Context, changes []change) error {
 			err = writing(c.wanted, r.Client.Create(ctx, c.wanted.DeepCopy(), client.DryRunAll))
 		case c.has.Type == c.wanted.Type:
 			err = writing(c.wanted, r.Client.Update(ctx, c.wanted.DeepCopy(), client.DryRunAll))
+		default:
+			err = r.dryRunReplacement(ctx, c.wanted)
 		}
 		if err != nil {
 			return err
@@ -131,11 +134,26 @@ func (r *Reconciler) put(ctx context.Context, c change) error {
 	case c.has.Type == c.wanted.Type:
 		return writing(c.wanted, r.Client.Update(ctx, c.wanted))
 	default: // the type of a Secret is immutable
+		if err := r.dryRunReplacement(ctx, c.wanted); err != nil {
+			return err
+		}
 		if err := r.remove(ctx, c.has); err != nil {
 			return err
 		}
 	}
 	return writing(c.wanted, r.Client.Create(ctx, c.wanted))
+}
+
+// dryRunReplacement checks a Secret whose predecessor still exists, and so takes its name and its share of a quota.
+// Invariant: a Secret is deleted for another type only if Kubernetes accepts the new one.
+func (r *Reconciler) dryRunReplacement(ctx context.Context, s *corev1.Secret) error {
+	err := r.Client.Create(ctx, s.DeepCopy(), client.DryRunAll)
+	switch dryrun.Classify(err) {
+	case dryrun.Accepted, dryrun.OverQuota, dryrun.Unsupported:
+		return nil
+	default:
+		return writing(s, err)
+	}
 }
 
 func writing(s *corev1.Secret, err error) error {
