@@ -9,6 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
 	"github.com/quorate/quorate/internal/archive/logname"
 )
 
@@ -163,11 +166,22 @@ func (m Moment) String() string {
 // KeyIDs identifies the keys in an identity file, in order, without revealing them. It is part of a stored format.
 func KeyIDs(identities string) []string {
 	var ids []string
-	for line := range strings.Lines(identities) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+	for _, line := range IdentityLines(identities) {
+		if line != "" && !strings.HasPrefix(line, "#") {
 			sum := sha256.Sum256([]byte("quorate key " + line))
 			ids = append(ids, hex.EncodeToString(sum[:8]))
 		}
 	}
 	return ids
+}
+
+// IdentityLines returns the lines of an identity file without what an editor or a shell has added: spaces at their
+// ends, and a byte order mark, with which the file may be UTF-16. The operator and the backup Pods must agree on them.
+func IdentityLines(identities string) []string {
+	text, _, _ := transform.String(unicode.BOMOverride(transform.Nop), identities) // it replaces what is invalid
+	var lines []string
+	for line := range strings.Lines(text) {
+		lines = append(lines, strings.Trim(strings.TrimSpace(line), "\ufeff")) // joined files have several marks
+	}
+	return lines
 }

@@ -44,13 +44,9 @@ func Encrypt(storage store.Store, path string) (store.Store, error) {
 	return e, err
 }
 
-// parseIdentities parses the output of age-keygen, ignoring whatever an editor left at the ends of its lines.
+// parseIdentities parses the output of age-keygen, however it was saved.
 func parseIdentities(content string) ([]age.Identity, error) {
-	var lines []string
-	for line := range strings.Lines(content) {
-		lines = append(lines, strings.TrimSpace(line))
-	}
-	identities, err := age.ParseIdentities(strings.NewReader(strings.Join(lines, "\n")))
+	identities, err := age.ParseIdentities(strings.NewReader(strings.Join(report.IdentityLines(content), "\n")))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
 	}

@@ -14,6 +14,7 @@ import (
 	"testing/iotest"
 
 	"filippo.io/age"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -164,6 +165,31 @@ func TestEncrypt_ReloadsIdentity(t *testing.T) {
 }
 
 // The operator derives the same IDs from the Secret.
+// The operator compares the IDs of the Secret's keys with those that a backup Pod reports.
+func TestIdentity_AsPeopleSaveIt(t *testing.T) {
+	t.Parallel()
+	key, _ := identities(t)
+	other, _ := identities(t)
+	bare := key.String() + "\r\n" + other.String() + "\r\n"
+	commented := "# created: 2026-01-31T12:00:00Z\r\n" + bare
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(commented)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, content := range map[string]string{
+		"a mark before the key": "\ufeff" + bare, "a mark before a comment": "\ufeff" + commented, "Windows PowerShell": wide,
+		"two files joined": "\ufeff" + key.String() + "\n\ufeff" + other.String(),
+	} {
+		parsed, err := parseIdentities(content)
+		if err != nil || fmt.Sprint(parsed) != fmt.Sprint([]age.Identity{key, other}) {
+			t.Errorf("%s: got %d identities, or other ones: %v", name, len(parsed), err)
+		}
+		if got, want := report.KeyIDs(content), report.KeyIDs(bare); !slices.Equal(got, want) {
+			t.Errorf("%s: the IDs are %q, want %q", name, got, want)
+		}
+	}
+}
+
 func TestKeysOf_OnlyThoseThatDecrypt(t *testing.T) {
 	t.Parallel()
 	classic, hybrid := identities(t)

@@ -10,6 +10,9 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // maxFileSize is the limit for a file with keys or certificates. No Secret can hold more.
@@ -32,6 +35,16 @@ func ReadFile(path string) ([]byte, error) {
 	return content, err
 }
 
+// readText is ReadFile for a text that may begin with a byte order mark, and may then be UTF-16.
+func readText(path string) ([]byte, error) {
+	content, err := ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	content, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), content)
+	return content, err
+}
+
 // keys is the directory with the keys of a store's Secret, one in each file. Without it the environment has them.
 type keys string
 
@@ -42,7 +55,7 @@ func (k keys) read(names ...string) (map[string]string, error) {
 		if k == "" {
 			break
 		}
-		switch content, err := ReadFile(filepath.Join(string(k), name)); {
+		switch content, err := readText(filepath.Join(string(k), name)); {
 		case err == nil:
 			values[name] = strings.TrimSpace(string(content))
 		case errors.Is(err, errTooLarge), errors.Is(err, syscall.ENOTDIR): // a Pod's environment covers other errors

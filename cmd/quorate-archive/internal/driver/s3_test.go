@@ -112,7 +112,7 @@ func TestS3_ReloadsCredentials(t *testing.T) {
 	if _, err := b.List(t.Context(), "", nil); !errors.Is(err, store.ErrRefused) {
 		t.Errorf("with wrong keys the error is %v", err)
 	}
-	for _, id := range []string{"right", " right\r\n"} {
+	for _, id := range []string{"right", " right\r\n", "\ufeffright\r\n"} {
 		if err := os.WriteFile(filepath.Join(string(secret), "AWS_ACCESS_KEY_ID"), []byte(id), 0o600); err != nil {
 			t.Fatal(err)
 		}
