@@ -64,7 +64,7 @@ func writeReport(ctx context.Context, p *cli.Plugin, name, to string) error {
 	if err != nil {
 		return fmt.Errorf("read the size of the report: %w", err)
 	}
-	fmt.Fprintf(p.Out, "%s  %s, %d files, contains no keys\n", to, view.Bytes(info.Size()), b.files)
+	fmt.Fprintf(p.Out, "%s  %s, %d files, contains no private keys\n", to, view.Bytes(info.Size()), b.files)
 	for _, problem := range b.errors {
 		fmt.Fprintln(p.Err, "missing: "+problem)
 	}
