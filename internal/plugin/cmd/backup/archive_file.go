@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // archiveInFile finds the archive in a manifest. A name selects one of several.
@@ -31,6 +32,9 @@ func archiveInFile(ctx context.Context, p *cli.Plugin, file, name string) (wante
 	}
 	if err != nil {
 		return wantedArchive{}, fmt.Errorf("read the manifest %s: %w", file, err)
+	}
+	for _, warning := range objects.warnings {
+		fmt.Fprintf(p.Err, "Warning: %s. Check its spelling.\n", view.Clean(warning))
 	}
 	found := archivesIn(p, objects)
 	var names []string
@@ -73,6 +77,7 @@ func readManifests(ctx context.Context, p *cli.Plugin, path string) (manifests, 
 		}
 		all.archives = append(all.archives, found.archives...)
 		all.clusters = append(all.clusters, found.clusters...)
+		all.warnings = append(all.warnings, found.warnings...)
 	}
 	return all, nil
 }
@@ -111,6 +116,8 @@ func archivesIn(p *cli.Plugin, file manifests) []wantedArchive {
 type manifests struct {
 	archives []*v1alpha1.EtcdArchive
 	clusters []*v1alpha1.EtcdCluster
+	// warnings name their unknown fields. The manifest may be for a newer release, so those are no error.
+	warnings []string
 }
 
 // objectsIn reads a file like kubectl: YAML documents or JSON objects, also in Lists, as UTF-8 or as UTF-16 with a BOM.
@@ -134,9 +141,11 @@ func (m *manifests) add(document []byte) error {
 	switch object.GroupVersionKind().GroupKind() {
 	case v1alpha1.GroupVersion.WithKind("EtcdArchive").GroupKind():
 		m.archives = append(m.archives, &v1alpha1.EtcdArchive{})
+		m.warnings = append(m.warnings, findUnknownFields(document, &plainArchive{})...)
 		return yaml.Unmarshal(document, m.archives[len(m.archives)-1])
 	case v1alpha1.GroupVersion.WithKind("EtcdCluster").GroupKind():
 		m.clusters = append(m.clusters, &v1alpha1.EtcdCluster{})
+		m.warnings = append(m.warnings, findUnknownFields(document, &plainCluster{})...)
 		return yaml.Unmarshal(document, m.clusters[len(m.clusters)-1])
 	}
 	for _, item := range object.Items {
