@@ -108,7 +108,7 @@ func relay(ctx context.Context, p *cli.Plugin, a *Connection, u *v1alpha1.EtcdUs
 
 // awaitRunning waits for the relay to start.
 func awaitRunning(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
-	if err := helperpod.AwaitStart(ctx, p, pod); err != nil || pod.Status.Phase == corev1.PodRunning {
+	if err := helperpod.AwaitStart(ctx, p, pod, helperpod.Image{}); err != nil || pod.Status.Phase == corev1.PodRunning {
 		return err
 	}
 	return fmt.Errorf("the Pod %s has failed: %s. To use another etcd image, set --image", pod.Name,

@@ -57,7 +57,7 @@ func pluginWith(t *testing.T, forbidden string, objects []client.Object) *cli.Pl
 	return p
 }
 
-func TestChooseImage(t *testing.T) {
+func TestWithImage_FirstChoice(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	observed, archive := spectest.Observed(spectest.Cluster()), spectest.Archive()
 	team := []client.Object{lease("team", -year), deployment("team", "other:1")}
@@ -96,7 +96,11 @@ func TestChooseImage(t *testing.T) {
 		"none": {refusal: "not installed"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			image, err := ChooseImage(t.Context(), pluginWith(t, tc.forbidden, tc.objects), tc.given, archive.Name)
+			var image string
+			err := WithImage(t.Context(), pluginWith(t, tc.forbidden, tc.objects), tc.given, archive.Name, func(chosen Image) error {
+				image = chosen.Name
+				return nil
+			})
 			if image != tc.want || errors.Is(err, ErrNoImage) != (tc.refusal != "") {
 				t.Fatalf("got %q and the error %v, want %q", image, err, tc.want)
 			}

@@ -19,13 +19,16 @@ import (
 )
 
 // AwaitStart waits until a Pod is no longer pending, and reports delays.
-func AwaitStart(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
+func AwaitStart(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, image Image) error {
 	said := ""
 	err := wait.PollUntilContextCancel(ctx, cli.PollInterval, true, func(ctx context.Context) (bool, error) {
 		if err := p.Source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
 			return false, err
 		}
-		return pod.Status.Phase != corev1.PodPending, ReportDelay(ctx, p, pod, &said)
+		if err := CheckProgram(pod); err != nil {
+			return false, err
+		}
+		return pod.Status.Phase != corev1.PodPending, ReportDelay(ctx, p, pod, image, &said)
 	})
 	if err != nil {
 		return fmt.Errorf("wait for Pod %s: %w", pod.Name, err)
@@ -58,18 +61,27 @@ func Delete(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
 }
 
 // ReportDelay prints why a temporary Pod has not started, unless that was said last. It returns an error if the Pod
-// will not start without a fix.
-func ReportDelay(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, said *string) error {
+// will not start without a fix, or if its image is not pulled and another one can be tried.
+func ReportDelay(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, image Image, said *string) error {
 	problem := diagnosis.New(p.Source.Client).Pending(ctx, pod, p.Source.Now())
 	if problem == nil {
 		return nil
 	}
-	why := view.Clean(reasons.Join(problem.Message, problem.Advice().String()))
-	if !problem.Cause.MayClear {
+	message, advice := view.Clean(problem.Message), view.Clean(problem.Advice().String())
+	lasting := !problem.Cause.MayClear
+	// Admission may have rewritten the image's name, and may have added containers.
+	if reasons.AboutImage(problem.Reason) && problem.Subject == ArchiveContainer(pod).Image {
+		if lasting || (image.hasFallback != nil && image.hasFallback()) {
+			return &imageError{pod: pod.Name, why: message, advice: advice}
+		}
+		advice = reasons.Join(advice, setImage)
+	}
+	why := reasons.Join(message, advice)
+	if lasting {
 		return fmt.Errorf("the Pod %s cannot start: %s", pod.Name, why)
 	}
 	if why != *said {
-		fmt.Fprintf(p.Err, "Waiting for the Pod: %s\n", view.Clean(problem.Message))
+		fmt.Fprintf(p.Err, "Waiting for the Pod: %s\n", message)
 		*said = why
 	}
 	return nil

@@ -136,24 +136,23 @@ func (r *archiveReader) podFor(ctx context.Context, q query.Request) (*corev1.Po
 	if archiver != nil {
 		r.image = cmp.Or(r.image, helperpod.ArchiveContainer(archiver).Image)
 	}
-	if err := r.start(ctx); err != nil {
-		r.close(ctx)
+	at, err := helperpod.CheckNeeds(ctx, r.plugin, helperpod.LocationOf(r.archive, r.plugin.Namespace))
+	if err != nil {
 		return nil, err
 	}
-	return r.temporary, nil
+	err = helperpod.WithImage(ctx, r.plugin, r.image, r.archive.Name, func(image helperpod.Image) error {
+		err := r.start(ctx, at, image)
+		if err != nil {
+			r.close(ctx)
+		}
+		return err
+	})
+	return r.temporary, err
 }
 
-func (r *archiveReader) start(ctx context.Context) error {
+func (r *archiveReader) start(ctx context.Context, at v1alpha1.ArchiveLocation, image helperpod.Image) error {
 	p := r.plugin
-	at, err := helperpod.CheckNeeds(ctx, p, helperpod.LocationOf(r.archive, p.Namespace))
-	if err != nil {
-		return err
-	}
-	image, err := helperpod.ChooseImage(ctx, p, r.image, r.archive.Name)
-	if err != nil {
-		return err
-	}
-	cluster, operator, err := helperpod.Settings(ctx, p, r.cluster, image)
+	cluster, operator, err := helperpod.Settings(ctx, p, r.cluster, image.Name)
 	if err != nil {
 		return err
 	}
@@ -172,7 +171,7 @@ func (r *archiveReader) start(ctx context.Context) error {
 	fmt.Fprintf(p.Err, "Reading the archive with the temporary Pod %s.\n", pod.Name)
 	starting, cancel := context.WithTimeout(ctx, readerStart)
 	defer cancel()
-	if err := helperpod.AwaitStart(starting, p, pod); err != nil || pod.Status.Phase == corev1.PodRunning {
+	if err := helperpod.AwaitStart(starting, p, pod, image); err != nil || pod.Status.Phase == corev1.PodRunning {
 		return err
 	}
 	return fmt.Errorf("the Pod that reads the archive failed: %s", cmp.Or(view.Clean(pod.Status.Message),

@@ -60,7 +60,7 @@ func archiveListCommand(p *cli.Plugin) *cobra.Command {
 		"identity")
 	flags.StringVar(&o.identity, "identity-secret", "", "with --destination: Secret with the age identity of an "+
 		"encrypted archive")
-	flags.StringVar(&o.image, "image", "", "operator image; defaults to the image of its Deployment")
+	flags.StringVar(&o.image, "image", "", "operator image; defaults to the archive's or the operator's")
 	flags.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	flags.DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time to wait for the storage; 0 means no limit")
 	p.Pod.AddFlags(flags)

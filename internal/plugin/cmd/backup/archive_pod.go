@@ -20,11 +20,25 @@ import (
 	"github.com/quorate/quorate/internal/plugin/helperpod"
 )
 
-// askInPod runs quorate-archive in a temporary Pod and returns its output. It always deletes the Pod.
+// askInPod runs quorate-archive in a temporary Pod and returns its output. The given image may be empty.
 func askInPod(
-	ctx context.Context, p *cli.Plugin, a wantedArchive, image string, flags ...string,
+	ctx context.Context, p *cli.Plugin, a wantedArchive, given string, flags ...string,
 ) (output string, err error) {
-	pod, err := listPod(ctx, p, a, image, flags...)
+	if a.at, err = helperpod.CheckNeeds(ctx, p, a.at); err != nil {
+		return "", err
+	}
+	err = helperpod.WithImage(ctx, p, given, a.name, func(image helperpod.Image) (err error) {
+		output, err = runPod(ctx, p, a, image, flags...)
+		return err
+	})
+	return output, err
+}
+
+// runPod is one attempt of askInPod. It always deletes the Pod.
+func runPod(
+	ctx context.Context, p *cli.Plugin, a wantedArchive, image helperpod.Image, flags ...string,
+) (output string, err error) {
+	pod, err := listPod(ctx, p, a, image.Name, flags...)
 	if err != nil {
 		return "", err
 	}
@@ -40,7 +54,7 @@ func askInPod(
 		return "", fmt.Errorf("create a Pod to read the archive: %w", err)
 	}
 	fmt.Fprintf(p.Err, "Reading the archive with Pod %s.\n", pod.Name)
-	worked, err := awaitEnd(ctx, p, pod)
+	worked, err := awaitEnd(ctx, p, pod, image)
 	if err != nil {
 		return "", err
 	}
@@ -55,21 +69,13 @@ func askInPod(
 	}
 }
 
-// listPod builds the temporary Pod after checking its prerequisites.
+// listPod builds the temporary Pod.
 func listPod(ctx context.Context, p *cli.Plugin, a wantedArchive, image string, flags ...string) (*corev1.Pod, error) {
-	at, err := helperpod.CheckNeeds(ctx, p, a.at)
-	if err != nil {
-		return nil, err
-	}
-	image, err = helperpod.ChooseImage(ctx, p, image, a.name)
-	if err != nil {
-		return nil, err
-	}
 	cluster, operator, err := helperpod.Settings(ctx, p, a.cluster, image)
 	if err != nil {
 		return nil, err
 	}
-	pod := jobs.ArchiveList(cluster, operator, "quorate-archive-list-"+rand.String(5), at, flags...)
+	pod := jobs.ArchiveList(cluster, operator, "quorate-archive-list-"+rand.String(5), a.at, flags...)
 	diagnosis.New(p.Source.Client).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	if deadline, has := ctx.Deadline(); has {
 		*pod.Spec.ActiveDeadlineSeconds = max(*pod.Spec.ActiveDeadlineSeconds, int64(time.Until(deadline).Seconds()))
@@ -78,11 +84,14 @@ func listPod(ctx context.Context, p *cli.Plugin, a wantedArchive, image string, 
 }
 
 // awaitEnd waits for the archive container to exit, ignoring injected sidecars, and reports delays.
-func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (worked bool, err error) {
+func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, image helperpod.Image) (worked bool, err error) {
 	said := ""
 	for {
 		if err := p.Source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil && ctx.Err() == nil {
 			return false, fmt.Errorf("get the Pod that reads the archive: %w", err)
+		}
+		if err := helperpod.CheckProgram(pod); err != nil {
+			return false, err
 		}
 		if end := podresult.State(pod).Terminated; end != nil {
 			return end.ExitCode == 0, nil
@@ -90,7 +99,7 @@ func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (worked bool,
 		if pod.Status.Phase == corev1.PodFailed {
 			return false, nil
 		}
-		if err := helperpod.ReportDelay(ctx, p, pod, &said); err != nil {
+		if err := helperpod.ReportDelay(ctx, p, pod, image, &said); err != nil {
 			return false, err
 		}
 		if !etcd.Sleep(ctx, cli.PollInterval) {

@@ -36,6 +36,8 @@ type node struct {
 	ends *int32
 	// pending keeps the Pod from starting.
 	pending bool
+	// broken is the status of a Pod with that image.
+	broken map[string]corev1.PodStatus
 	// ran are the Pods that were created.
 	ran []*corev1.Pod
 	// then is called after each; it may be nil.
@@ -56,6 +58,9 @@ func (n *node) Create(ctx context.Context, obj client.Object, opts ...client.Cre
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mesh"}, {Name: "quorate", State: corev1.ContainerState{
 				Terminated: &corev1.ContainerStateTerminated{ExitCode: *n.ends},
 			}}}
+		}
+		if status, is := n.broken[pod.Spec.Containers[0].Image]; is {
+			pod.Status = *status.DeepCopy()
 		}
 		if err := n.Status().Update(ctx, pod); err != nil {
 			return err

@@ -73,7 +73,8 @@ func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 	cmd.Flags().StringVar(&o.lineage, "lineage", "", "lineage to use if the target matches several")
 	cmd.Flags().BoolVar(&o.noCheck, "no-check", false, "create the cluster without checking the archive first")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time for that check; 0 means no limit")
-	cmd.Flags().StringVar(&o.image, "image", "", "operator image for that check; defaults to the image of its Deployment")
+	cmd.Flags().StringVar(&o.image, "image", "", "operator image for that check; defaults to the archive's or the "+
+		"operator's")
 	return cmd
 }
 
