@@ -57,6 +57,9 @@ var (
 	})
 	FieldConcededUntilEdit = FieldConceded.variant("someone else keeps changing %s, so the operator leaves that until "+
 		"the next edit, because each revert would restart a Pod", FieldConceded.Action)
+	ServiceTypeConceded = FieldConceded.variant("someone else keeps changing %s, which exposes etcd outside Kubernetes. "+
+		"The operator leaves that until the next edit, because each revert would delete the external address",
+		action("Put the same type in your manifest, or stop whatever changes it and then set the type back by hand"))
 )
 
 // Input from a namespace that the operator does without.

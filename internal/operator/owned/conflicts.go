@@ -42,6 +42,8 @@ func (r *Reconciler) concede(live, wanted client.Object) client.Object {
 			return wants
 		case restartsPod(live, path): // Invariant: no retry restarts the archiver, whose Pod holds unsent writes.
 			r.concededUntilEdit.add(live, path)
+		case releasesAddress(live, path, wants): // Invariant: no retry deletes an address that clients may use.
+			r.exposed.add(live, path)
 		case r.now.Sub(w.last) >= choosePause(live, path, w.count-maxWrites):
 			return wants
 		default:

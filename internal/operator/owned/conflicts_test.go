@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -130,6 +131,47 @@ func TestKeep_NoRetryRestartsPod(t *testing.T) {
 			t.Errorf("%s: %d reverts, want %d; the status would say %q", name, reverts, tt.reverts, reconciler.Overridden())
 		}
 	}
+}
+
+func TestKeep_NoRetryReleasesAddress(t *testing.T) {
+	for _, types := range [][2]corev1.ServiceType{{"ClusterIP", "LoadBalancer"}, {"ClusterIP", "NodePort"}, {"NodePort", "LoadBalancer"}} {
+		ours, theirs := types[0], types[1]
+		t.Run(fmt.Sprint(theirs, " instead of ", ours), func(t *testing.T) {
+			c := newContest(t)
+			c.desired.Spec.Type = ours
+			expose := func(s *corev1.Service) {
+				s.Spec.Type, s.Spec.Ports[0].NodePort = theirs, 30001
+				if theirs == corev1.ServiceTypeLoadBalancer {
+					s.Spec.LoadBalancerSourceRanges = []string{"192.0.2.0/24"}
+				}
+			}
+			c.play(time.Second, expose, 3)
+			exposed := c.live.Spec.DeepCopy()
+			c.play(12*time.Hour, leaveAlone, 0)
+			if said := c.Overridden(); !strings.Contains(said, "changing spec.type on Service demo, which exposes etcd") {
+				t.Errorf("the status would say %q", said)
+			}
+
+			wrongPort := func(s *corev1.Service) { s.Spec.Ports[0].Port = 9 }
+			c.play(time.Second, wrongPort, 3)
+			c.play(time.Minute, leaveAlone, 1)
+			if diff := cmp.Diff(*exposed, c.live.Spec); diff != "" {
+				t.Errorf("a retry must repair the port, and nothing else (-want +got):\n%s", diff)
+			}
+
+			c.manifest.Generation++
+			c.play(time.Second, leaveAlone, 1)
+			if c.live.Spec.Type != ours || c.live.Spec.LoadBalancerSourceRanges != nil || c.Overridden() != "" {
+				t.Errorf("after an edit, the Service has %+v, and the status would say %q", c.live.Spec, c.Overridden())
+			}
+		})
+	}
+	t.Run("a missing load balancer is still retried", func(t *testing.T) {
+		c := newContest(t)
+		c.desired.Spec.Type = corev1.ServiceTypeLoadBalancer
+		c.play(time.Second, func(s *corev1.Service) { s.Spec.Type = corev1.ServiceTypeNodePort }, 3)
+		c.play(time.Minute, leaveAlone, 1)
+	})
 }
 
 func TestKeep_NoConflict(t *testing.T) {

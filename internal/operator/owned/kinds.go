@@ -32,6 +32,15 @@ func restartsPod(obj client.Object, path string) bool {
 	return KindOf(obj) == "Deployment" && (path == "spec.replicas" || strings.HasPrefix(path, "spec.template"))
 }
 
+// releasesAddress reports whether the wanted value deletes a load balancer or a node port.
+func releasesAddress(obj client.Object, path string, wants any) bool {
+	s, is := obj.(*corev1.Service)
+	if !is || path != "spec.type" || wants == string(corev1.ServiceTypeLoadBalancer) {
+		return false
+	}
+	return s.Spec.Type == corev1.ServiceTypeLoadBalancer || s.Spec.Type == corev1.ServiceTypeNodePort
+}
+
 // adjust applies the exceptions that single kinds need.
 func adjust(merged, live, desired client.Object) {
 	switch live := live.(type) {
@@ -47,10 +56,6 @@ func adjust(merged, live, desired client.Object) {
 
 // adjustService follows the rules of the API server for updates (pkg/registry/core/service).
 func adjustService(s *corev1.ServiceSpec, live corev1.ServiceSpec) {
-	// When the type changes, it drops the other fields of a load balancer, but rejects this one.
-	if s.Type != corev1.ServiceTypeLoadBalancer {
-		s.LoadBalancerSourceRanges = nil
-	}
 	// It would keep the former policy instead of applying the default.
 	if s.IPFamilyPolicy == nil && live.IPFamilyPolicy != nil {
 		s.IPFamilyPolicy = new(corev1.IPFamilyPolicySingleStack)
@@ -72,9 +77,24 @@ func adjustPorts(s *corev1.ServiceSpec, desired []corev1.ServicePort) {
 			return p.Name != d.Name && (p.Name == "" || (p.Port == d.Port && p.Protocol == d.Protocol))
 		})
 	})
-	if s.Type == corev1.ServiceTypeClusterIP {
-		for i := range s.Ports {
-			s.Ports[i].NodePort = 0
+}
+
+// fitType returns a Service without the fields that its type forbids, and any other object as it is. The type must be
+// final: a load balancer that is conceded keeps its source ranges and node ports.
+func fitType(obj client.Object) client.Object {
+	s, is := obj.(*corev1.Service)
+	if !is {
+		return obj
+	}
+	s = s.DeepCopy()
+	// When the type changes, the API server drops the other fields of a load balancer, but rejects this one.
+	if s.Spec.Type != corev1.ServiceTypeLoadBalancer {
+		s.Spec.LoadBalancerSourceRanges = nil
+	}
+	if s.Spec.Type == corev1.ServiceTypeClusterIP {
+		for i := range s.Spec.Ports {
+			s.Spec.Ports[i].NodePort = 0
 		}
 	}
+	return s
 }

@@ -26,9 +26,9 @@ type Reconciler struct {
 	results map[string]result
 	writes  map[fieldID]writes
 	// now is the time of Begin. Since then, admission was found to override some fields, and others were conceded, for a
-	// while or until the next edit.
-	now                                     time.Time
-	overridden, conceded, concededUntilEdit findings
+	// while or until the next edit. Exposed are the Services whose external type was conceded until then.
+	now                                              time.Time
+	overridden, conceded, concededUntilEdit, exposed findings
 }
 
 // findings are fields that are not as desired, and the objects that have them.
@@ -74,7 +74,7 @@ func (r *Reconciler) Begin(owner client.Object, now time.Time) {
 	}
 	maps.DeleteFunc(r.writes, func(_ fieldID, w writes) bool { return now.Sub(w.contested) > forgetAfter })
 	r.now = now
-	r.overridden, r.conceded, r.concededUntilEdit = findings{}, findings{}, findings{}
+	r.overridden, r.conceded, r.concededUntilEdit, r.exposed = findings{}, findings{}, findings{}, findings{}
 }
 
 // Keep makes the live object as desired, which must have been passed to Record. It reports whether that has reverted
@@ -90,7 +90,7 @@ func (r *Reconciler) Keep(live, desired client.Object, write Write) (reverted bo
 	if err != nil {
 		return false, err
 	}
-	conceded := slices.Concat(r.conceded.objects, r.concededUntilEdit.objects)
+	conceded := slices.Concat(r.conceded.objects, r.concededUntilEdit.objects, r.exposed.objects)
 	if !slices.Contains(conceded, describe(live)) { // which also depends on the time
 		r.remember(live, result{version(now), r.results[describe(live)].residue})
 	}
@@ -102,7 +102,8 @@ func (r *Reconciler) Keep(live, desired client.Object, write Write) (reverted bo
 func (r *Reconciler) Change(
 	live client.Object, want func(client.Object) client.Object, write Write,
 ) (client.Object, error) {
-	wanted := r.concede(live, want(live))
+	target := func(o client.Object) client.Object { return fitType(r.concede(o, want(o))) }
+	wanted := target(live)
 	if !r.Needs(live, wanted) {
 		return live, nil
 	}
@@ -110,7 +111,7 @@ func (r *Reconciler) Change(
 	if err := write(live, wanted); err != nil {
 		return nil, explain(live, err)
 	}
-	r.Wrote(wanted, r.concede(wanted, want(wanted)))
+	r.Wrote(wanted, target(wanted))
 	r.countWrites(live, request, wanted)
 	return wanted, nil
 }
@@ -149,7 +150,7 @@ func (r *Reconciler) remember(obj client.Object, left result) {
 // Notices name the values that admission or another owner does not let the operator set.
 func (r *Reconciler) Notices() reasons.Problems {
 	return slices.Concat(r.overridden.report(reasons.FieldOverridden), r.conceded.report(reasons.FieldConceded),
-		r.concededUntilEdit.report(reasons.FieldConcededUntilEdit))
+		r.concededUntilEdit.report(reasons.FieldConcededUntilEdit), r.exposed.report(reasons.ServiceTypeConceded))
 }
 
 // Overridden is the notices as one message; empty if there are none.
