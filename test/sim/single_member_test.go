@@ -108,10 +108,12 @@ func TestSingleMember_DoNotDisrupt(t *testing.T) {
 		then             func(*advised)
 		ofOne, ofSeveral string
 	}{
-		"ephemeral":           {edits: []specEdit{inMemory}, ofOne: "true"},
-		"on a volume":         {},
-		"the user says false": {edits: []specEdit{inMemory, given("false")}, ofOne: "false", ofSeveral: "false"},
-		"the user says true":  {edits: []specEdit{inMemory, given("true")}, ofOne: "true", ofSeveral: "true"},
+		"ephemeral":                              {edits: []specEdit{inMemory}, ofOne: "true"},
+		"on a local volume":                      {ofOne: "true"},
+		"on a network disk":                      {then: func(w *advised) { w.kube.enterCloud(cloud{}, true) }},
+		"the user says false for a local volume": {edits: []specEdit{given("false")}, ofOne: "false", ofSeveral: "false"},
+		"the user says false":                    {edits: []specEdit{inMemory, given("false")}, ofOne: "false", ofSeveral: "false"},
+		"the user says true":                     {edits: []specEdit{inMemory, given("true")}, ofOne: "true", ofSeveral: "true"},
 		"someone else has set it": {
 			edits: []specEdit{inMemory}, ofOne: "true", ofSeveral: "true",
 			then: annotate(func(a map[string]string) { a[member.AnnotationDoNotDisrupt] = "true" }),
@@ -131,10 +133,24 @@ func TestSingleMember_DoNotDisrupt(t *testing.T) {
 				w.rest()
 				if p := w.pod("demo-0"); p.Annotations[member.AnnotationDoNotDisrupt] != want || p.UID != uid {
 					t.Errorf("with %d members, the Pod %s has the annotations %v, want %s with %q", 1+2*i, p.UID, p.Annotations, uid, want)
+				} else if record := p.Annotations[metadata.AnnotationKeepsNode]; row.ofOne == "" && record != "" {
+					t.Errorf("the Pod has the record %q, for which an earlier release would keep its node", record)
 				}
 			}
 		})
 	}
+	t.Run("a running Pod of an earlier release on a local volume", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		uid := w.pod("demo-0").UID
+		annotate(func(a map[string]string) {
+			delete(a, metadata.AnnotationKeepsNode)
+			delete(a, member.AnnotationDoNotDisrupt)
+		})(w)
+		w.wait(time.Minute)
+		if p := w.pod("demo-0"); p.Annotations[member.AnnotationDoNotDisrupt] != "true" || p.UID != uid {
+			t.Errorf("the Pod %s has the annotations %v, want %s with do-not-disrupt", p.UID, p.Annotations, uid)
+		}
+	})
 	t.Run("the user overrides it later, and reverts that", func(t *testing.T) {
 		w := atRestWith(t, 1, inMemory)
 		for _, step := range []struct {

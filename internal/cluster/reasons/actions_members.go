@@ -15,6 +15,8 @@ var (
 	WakeUntilReplaced         = action("Remove spec.hibernated until the member is replaced")
 	WakeToRepair              = action("Keep its other PVCs and any Released PersistentVolume or disk snapshot, " +
 		"and wake it to repair or recover: kubectl quorate wake %s -n %s")
+	KeepNodesOrWake = action("If an autoscaler manages their nodes, exclude those from its scale-down, or run " +
+		"kubectl quorate wake %s -n %s")
 	WakeAndReplace        = action("Remove spec.hibernated and, to replace the member, run %s")
 	ChooseOrRemove        = action("Set it to one of %s, or remove it")
 	ChooseMemberToReplace = action("That is expected after a replacement; otherwise set it to one of %s")

@@ -50,6 +50,10 @@ var (
 
 	memberLost = row(Cause{Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
 
+	LocalVolumesAsleep = notice(Cause{
+		Reason:  "HibernatedOnLocalVolumes",
+		Message: "the volumes are local, so their data is lost if an autoscaler removes the empty nodes",
+	})
 	VolumeLostAsleep = memberLost.variant(
 		"the hibernated cluster has lost %s volumes, and the others still have all its data", NoAction)
 	MajorityLostAsleep = QuorumLost.after(0).variant(

@@ -31,8 +31,14 @@ type PV struct {
 // IsZonal reports whether it is known to be Zonal.
 func (d *PV) IsZonal() bool { return d != nil && d.Zonal }
 
+// IsLocal reports whether it is known to be tied to a single node, and so to be deleted with that machine.
+func (d *PV) IsLocal() bool { return d != nil && !d.Gone && !d.Zonal }
+
 // NoNode reports whether no node exists to which it can be attached.
 func (d *PV) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
+
+// OnLocalVolume reports whether the member's volume is known to be local.
+func (m Member) OnLocalVolume() bool { return m.Volume != nil && m.Volume.PV.IsLocal() }
 
 // WhyUnusable says why no new Pod can use the volume; empty if one can. The volume disappears with its last Pod.
 func (v Volume) WhyUnusable() string {

@@ -4,21 +4,25 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyMetadata updates spec.InheritedMetadata on volumes, Secrets and ConfigMaps, and reverts changes to the metadata
-// of the members' Pods. A failure does not block the others.
-func applyMetadata(ctx context.Context, w *writer, _ *state.Cluster, _ steps.ApplyMetadata) error {
+// applyMetadata updates spec.InheritedMetadata on volumes, Secrets and ConfigMaps, reverts changes to the metadata of
+// the members' Pods, and updates the annotations for autoscalers. A failure does not block the others.
+func applyMetadata(ctx context.Context, w *writer, c *state.Cluster, _ steps.ApplyMetadata) error {
+	want := func(seen client.Object) client.Object { return withMetadata(c, seen) }
 	var errs []error
 	for _, list := range []client.ObjectList{
 		&corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.SecretList{}, &corev1.PodList{},
@@ -32,8 +36,8 @@ func applyMetadata(ctx context.Context, w *writer, _ *state.Cluster, _ steps.App
 		items, err := meta.ExtractList(list)
 		errs = append(errs, err)
 		for _, item := range items {
-			if obj, is := item.(client.Object); is && w.lacksMetadata(obj) {
-				_, err := w.reconciler.Change(obj, w.withMetadata, w.store(ctx))
+			if obj, is := item.(client.Object); is && lacksMetadata(c, obj) {
+				_, err := w.reconciler.Change(obj, want, w.store(ctx))
 				errs = append(errs, err)
 			}
 		}
@@ -43,23 +47,37 @@ func applyMetadata(ctx context.Context, w *writer, _ *state.Cluster, _ steps.App
 
 // lacksMetadata reports whether the object is the cluster's, and not as withMetadata makes it. Secrets of cert-manager
 // have their metadata from their Certificates.
-func (w *writer) lacksMetadata(obj client.Object) bool {
+func lacksMetadata(c *state.Cluster, obj client.Object) bool {
 	owner, component := metav1.GetControllerOf(obj), obj.GetLabels()[metadata.ComponentLabel]
-	if (owner != nil && owner.UID != w.cluster.UID) || obj.GetDeletionTimestamp() != nil {
+	if (owner != nil && owner.UID != c.Object.UID) || obj.GetDeletionTimestamp() != nil {
 		return false
 	}
 	if pod, is := obj.(*corev1.Pod); is {
-		return component == metadata.ComponentMember && member.MetadataDrifted(pod, w.cluster)
+		wanted := *pod
+		setPodMetadata(c, &wanted)
+		return !maps.Equal(wanted.Labels, pod.Labels) || !maps.Equal(wanted.Annotations, pod.Annotations)
 	}
-	return component != metadata.ComponentSource && !metadata.Inherits(obj, w.cluster)
+	return component != metadata.ComponentSource && !metadata.Inherits(obj, c.Object)
 }
 
-func (w *writer) withMetadata(seen client.Object) client.Object {
+func withMetadata(c *state.Cluster, seen client.Object) client.Object {
 	obj, _ := seen.DeepCopyObject().(client.Object)
 	if pod, is := obj.(*corev1.Pod); is {
-		member.RestoreMetadata(pod, w.cluster)
+		setPodMetadata(c, pod)
 	} else {
-		metadata.Inherit(obj, w.cluster)
+		metadata.Inherit(obj, c.Object)
 	}
 	return obj
+}
+
+// setPodMetadata replaces the Pod's maps, so the Pod may be a shallow copy.
+func setPodMetadata(c *state.Cluster, pod *corev1.Pod) {
+	switch pod.Labels[metadata.ComponentLabel] {
+	case metadata.ComponentMember:
+		member.RestoreMetadata(pod, c.Object, slices.ContainsFunc(c.Members, func(m state.Member) bool {
+			return m.Pod != nil && m.Pod.UID == pod.UID && m.OnLocalVolume()
+		}))
+	case metadata.ComponentSalvage:
+		jobs.KeepNodeWhileSeeding(pod, c.Object)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -205,6 +206,12 @@ func TestHibernation_LostVolumes(t *testing.T) {
 	asleep := func(n int) *statetest.Builder {
 		return statetest.Formed(n).Replicas(n).Spec(hibernated).NoPod([]int{0, 1, 2}[:n]...).Unlisted()
 	}
+	on := func(b *statetest.Builder, pv state.PV) *statetest.Builder {
+		for slot := range 3 {
+			b.Member(slot, func(m *state.Member) { m.Volume.PV = &pv })
+		}
+		return b
+	}
 	vanish := func(c *state.Cluster) { c.Members = c.Members[1:] }
 	for name, tt := range map[string]struct {
 		cluster          *statetest.Builder
@@ -223,7 +230,12 @@ func TestHibernation_LostVolumes(t *testing.T) {
 			}),
 			blocker: v1alpha1.ReasonOwnershipConflict,
 		},
-		"nor is one on a node that was scaled away": {cluster: nodeless(asleep(3), 0, 1, 2)},
+		"nor is a network disk whose node was scaled away": {cluster: on(asleep(3), state.PV{Searched: true, Zonal: true})},
+		"local volumes get a notice": {
+			cluster: on(asleep(3), state.PV{Searched: true, Hosts: []string{"a"}}), warning: reasons.LocalVolumesAsleep.Reason,
+		},
+		"a local volume is lost with its Node": {cluster: nodeless(asleep(3), 1), warning: v1alpha1.ReasonMemberLost},
+		"and so are all of them":               {cluster: nodeless(asleep(3), 0, 1, 2), blocker: v1alpha1.ReasonQuorumLost},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(tt.cluster.Build())

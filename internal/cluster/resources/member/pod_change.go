@@ -1,7 +1,6 @@
 package member
 
 import (
-	"maps"
 	"strings"
 	"time"
 
@@ -50,7 +49,7 @@ func ChangeMetadata(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 
 // RestoreMetadata gives a Pod the labels and annotations back that it records, and lets those for autoscalers
 // follow the cluster's size. It replaces the Pod's maps, and changes neither.
-func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster) {
+func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster, onLocalVolume bool) {
 	applied, err := decode(pod.GetAnnotations()[metadata.AnnotationApplied])
 	if err != nil {
 		return
@@ -62,17 +61,10 @@ func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster) {
 	case value == "true" && !safeToEvict(c):
 		delete(annotations, AnnotationSafeToEvict)
 	}
-	updateDoNotDisrupt(annotations, applied.metadata().Annotations, c)
+	updateDoNotDisrupt(annotations, applied.metadata().Annotations, c, onLocalVolume)
 	pod.SetLabels(metadata.ApplyEdits(pod.GetLabels(), nil, applied.metadata().Labels))
 	// An annotation with another value stays: a mesh may have rewritten it at the Pod's creation, as Istio does.
 	pod.SetAnnotations(metadata.Merge(metadata.ApplyEdits(annotations, nil, applied.metadata().Annotations), annotations))
-}
-
-// MetadataDrifted reports whether RestoreMetadata would change the Pod.
-func MetadataDrifted(pod *corev1.Pod, c *v1alpha1.EtcdCluster) bool {
-	m := metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}
-	RestoreMetadata(&m, c)
-	return !maps.Equal(m.Labels, pod.Labels) || !maps.Equal(m.Annotations, pod.Annotations)
 }
 
 // ChangeImage sets the version's image on the running Pod and records the current container. The new image is running

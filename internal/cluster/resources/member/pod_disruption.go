@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// An eviction loses all data of a single ephemeral member, and Karpenter does not spare Pods with an emptyDir. A
-// PodDisruptionBudget would block kubectl drain forever, so the Pod gets AnnotationDoNotDisrupt instead. Policies and
+// Karpenter spares neither an emptyDir nor a local volume, and a single member has no other copy of its data.
+// A PodDisruptionBudget would block kubectl drain forever, so the Pod gets AnnotationDoNotDisrupt instead. Policies and
 // administrators set that annotation too, so the Pod records whether it is the operator's.
 
 // notKeepingNode is the value of metadata.AnnotationKeepsNode while the operator has not set AnnotationDoNotDisrupt.
@@ -18,22 +18,28 @@ const notKeepingNode = "false"
 func initDoNotDisrupt(annotations map[string]string, c *v1alpha1.EtcdCluster) {
 	if c.Spec.Storage.Ephemeral != nil {
 		annotations[metadata.AnnotationKeepsNode] = notKeepingNode
-		updateDoNotDisrupt(annotations, nil, c)
+		updateDoNotDisrupt(annotations, nil, c, false)
 	}
 }
 
-// updateDoNotDisrupt lets the annotation follow the cluster's size, unless the user gives it. Pods on volumes and Pods
-// of earlier releases have no record, and are left alone.
-func updateDoNotDisrupt(annotations, user map[string]string, c *v1alpha1.EtcdCluster) {
-	record, single := annotations[metadata.AnnotationKeepsNode], ptr.Deref(c.Spec.Replicas, 0) == 1
+// updateDoNotDisrupt lets the annotation follow the cluster's size. That a volume is local is known only once it is
+// bound. Other Pods without a record are left alone: those on network disks, and ephemeral ones of earlier releases.
+// Invariant: a Pod on a network disk gets no record, or an earlier release would keep its node from being upgraded.
+func updateDoNotDisrupt(annotations, user map[string]string, c *v1alpha1.EtcdCluster, onLocalVolume bool) {
+	if onLocalVolume || annotations[metadata.AnnotationKeepsNode] != "" {
+		KeepNode(annotations, user, ptr.Deref(c.Spec.Replicas, 0) == 1)
+	}
+}
+
+// KeepNode sets or removes AnnotationDoNotDisrupt, unless the user gives it or someone else has set it.
+func KeepNode(annotations, user map[string]string, keep bool) {
 	value, has := annotations[AnnotationDoNotDisrupt]
 	_, given := user[AnnotationDoNotDisrupt]
 	switch {
-	case record == "":
-	case single && !has && !given:
+	case keep && !has && !given:
 		annotations[AnnotationDoNotDisrupt] = metadata.True
 		annotations[metadata.AnnotationKeepsNode] = metadata.True
-	case !single && record == metadata.True:
+	case !keep && annotations[metadata.AnnotationKeepsNode] == metadata.True:
 		annotations[metadata.AnnotationKeepsNode] = notKeepingNode
 		if value == metadata.True && !given {
 			delete(annotations, AnnotationDoNotDisrupt)

@@ -107,7 +107,7 @@ const (
 	AnnotationWithdrawn = "quorate.dev/withdrawn"
 	// AnnotationCountHeld on a Pod means that it has another snapshot-count than the spec asked for.
 	AnnotationCountHeld = "quorate.dev/snapshot-count-held"
-	// AnnotationKeepsNode on an ephemeral member's Pod says whether the operator has set karpenter.sh/do-not-disrupt.
+	// AnnotationKeepsNode on a Pod says whether the operator has set karpenter.sh/do-not-disrupt.
 	AnnotationKeepsNode = "quorate.dev/keeps-node"
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"

@@ -35,7 +35,8 @@ func hibernationQuestion(c *v1alpha1.EtcdCluster) string {
 	if cli.IsHibernated(c) {
 		return c.Name + " is already hibernated, so nothing else stops, and nothing is deleted."
 	}
-	return "All members of " + c.Name + " will stop, and it will be unavailable until you wake it. Its volumes are kept."
+	return "All members of " + c.Name + " will stop, and it will be unavailable until you wake it. " +
+		"Its volumes are kept, but local volumes are lost if an autoscaler removes their empty nodes."
 }
 
 func describeHibernation(before, after *v1alpha1.EtcdCluster) string {

@@ -50,3 +50,14 @@ func TestHibernate_WarnsOfWritesAfterTheLastSnapshot(t *testing.T) {
 		})
 	}
 }
+
+// The user may not be allowed to read PersistentVolumes, so the question does not depend on them.
+func TestHibernate_QuestionWarnsOfLocalVolumes(t *testing.T) {
+	p, said := clitest.New(t, clitest.Demo(), "demo\n")
+	cmd := NewHibernateCommand(p)
+	cmd.SetArgs([]string{"demo", "--no-wait"})
+	err := cmd.ExecuteContext(t.Context())
+	if question, _, _ := strings.Cut(said.String(), "Type demo to continue"); err != nil || !strings.Contains(question, "autoscaler") {
+		t.Errorf("want a warning before the only prompt (error: %v):\n%s", err, said)
+	}
+}

@@ -16,7 +16,7 @@ func CountLostVolumes(c *state.Cluster) (lost, all int) {
 		withID := func(v state.Volume) bool { return v.MemberID == id }
 		switch m := c.MemberByID(id); {
 		case m != nil:
-			lost += state.OneIf(WhyStorageLost(c, *m) != "")
+			lost += state.OneIf(WhyStorageLost(c, *m) != "" || LostWithNode(*m))
 		case slices.ContainsFunc(c.Leftovers.Volumes, withID):
 			continue // it has been removed
 		case !slices.ContainsFunc(c.Retained, withID) && !hasUnreadablePVC(c):
@@ -32,3 +32,6 @@ func hasUnreadablePVC(c *state.Cluster) bool {
 	isPVC := func(o state.ForeignObject) bool { return o.Kind == "PersistentVolumeClaim" }
 	return slices.ContainsFunc(c.Leftovers.Foreign, isPVC)
 }
+
+// LostWithNode reports whether the member's volume is local to a Node that no longer exists.
+func LostWithNode(m state.Member) bool { return m.OnLocalVolume() && m.Volume.PV.NoNode() }

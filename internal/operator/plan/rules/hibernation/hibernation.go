@@ -25,9 +25,11 @@ import (
 // repaired during hibernation, because the rules for quorum loss, replacement and missing Pods come later.
 func StopMembers(w *planner.Planner) {
 	c := w.Cluster
-	switch {
-	case !c.Hibernated():
+	if !c.Hibernated() {
 		return
+	}
+	reportLocalVolumes(w)
+	switch {
 	case c.Etcd.Listed && c.Learner() != nil:
 		// The rule about learners promotes or removes it, and forbids all other changes meanwhile.
 		w.Report(reasons.Wait(v1alpha1.ReasonHibernating,
@@ -43,6 +45,16 @@ func StopMembers(w *planner.Planner) {
 		stopAll(w)
 	}
 	w.End()
+}
+
+// reportLocalVolumes warns before the first node is empty, because an autoscaler deletes it within minutes. Nothing
+// shows whether one manages the nodes, and fixed nodes are safe, so this is only a notice.
+func reportLocalVolumes(w *planner.Planner) {
+	c := w.Cluster
+	atRisk := func(m state.Member) bool { return m.OnLocalVolume() && !health.LostWithNode(m) }
+	if slices.ContainsFunc(c.Members, atRisk) && !c.StoppedForRollBack() {
+		w.Report(reasons.LocalVolumesAsleep.Problem().Do(reasons.KeepNodesOrWake.With(c.Object.Name, c.Object.Namespace)))
+	}
 }
 
 // stopAll stops one member at a time, and waits for their Pods to terminate.
@@ -166,8 +178,12 @@ func reportHibernated(w *planner.Planner) {
 func lostVolumesProblem(c *state.Cluster, lost, all int) reasons.Problem {
 	count := fmt.Sprintf("%d of %d", lost, all)
 	wake := reasons.WakeToRepair.With(c.Object.Name, c.Object.Namespace)
-	if all-lost >= quorum.Majority(all) {
-		return reasons.VolumeLostAsleep.With(count).Do(wake)
+	p := reasons.VolumeLostAsleep.With(count)
+	if all-lost < quorum.Majority(all) {
+		p = reasons.MajorityLostAsleep.With(count).Blocking()
 	}
-	return reasons.MajorityLostAsleep.With(count).Do(wake).Blocking()
+	if slices.ContainsFunc(c.Members, health.LostWithNode) {
+		p = p.Then("A local volume counts as lost while its Node does not exist")
+	}
+	return p.Do(wake)
 }
