@@ -22,7 +22,8 @@ const (
 	FirstDefault = "3.6.18"
 )
 
-// tested is the table of the minor versions that Quorate runs, oldest first. See docs/develop/adding.md.
+// tested is the table of the minor versions that Quorate runs, oldest first. "Adding a feature" in the manual says how
+// to add one.
 var tested = []string{Etcd35, Etcd36, Etcd37}
 
 // Tested returns the newest tested release of each minor version, oldest first.
