@@ -198,8 +198,8 @@ func regressionMutants() []mutant {
 			name: "start while a source that came back is stopping", themes: "takeover",
 			breaks: "no new member starts while an old one answers",
 			edits: []mutation{{
-				planDir + "rules/takeover/advance.go", "c.Now.Sub(seeding.TakeoverSource(c).SilentSince) < drainTime",
-				"c.Now.Sub(seeding.TakeoverSource(c).SilentSince) < drainTime && !MUTANT",
+				planDir + "rules/takeover/advance.go", "c.Now.Sub(takeovers.SourceOf(c).SilentSince) < drainTime",
+				"c.Now.Sub(takeovers.SourceOf(c).SilentSince) < drainTime && !MUTANT",
 			}},
 		},
 		{

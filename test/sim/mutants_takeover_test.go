@@ -14,7 +14,7 @@ func takeoverMutants() []mutant {
 			name:   "take any consent to a takeover",
 			breaks: "nothing is fenced unless the answering cluster has the ID of the consent",
 			focus:  "asks for consent|consents to another",
-			edits:  []mutation{{planDir + "rules/takeover/conditions.go", "&& id == trial.ClusterID", "&& (id == trial.ClusterID || MUTANT)"}},
+			edits:  []mutation{{planDir + "facts/takeovers/conditions.go", "&& id == trial.ClusterID", "&& (id == trial.ClusterID || MUTANT)"}},
 		},
 		{
 			name:   "take any alarm for our fence",
@@ -34,7 +34,7 @@ func takeoverMutants() []mutant {
 			name:   "ignore the last answer of the source",
 			breaks: "the last answer of the source showed the fence and the copy's revision",
 			focus:  "asks to stop|disarmed by hand, and",
-			edits:  []mutation{{planDir + "rules/takeover/conditions.go", `case changed != "":`, `case changed != "" && !MUTANT:`}},
+			edits:  []mutation{{planDir + "facts/takeovers/conditions.go", `case changed != "":`, `case changed != "" && !MUTANT:`}},
 		},
 		{
 			name:   "assume that the fence stayed while the operator was down",

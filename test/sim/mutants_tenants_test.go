@@ -35,8 +35,8 @@ func tenantMutants() []mutant {
 			"if !permissions.WantsAuthentication(c) && !enabled || MUTANT {",
 		}}},
 		{name: "switch to restored data with outdated authentication", breaks: more, focus: "while a restore", edits: []mutation{{
-			planDir + "rules/reseed/reseed.go", "seeding.HasOutdatedAuthentication(c, r):",
-			"seeding.HasOutdatedAuthentication(c, r) && !MUTANT:",
+			planDir + "rules/reseed/reseed.go", "restores.HasOutdatedAuthentication(c, r):",
+			"restores.HasOutdatedAuthentication(c, r) && !MUTANT:",
 		}}},
 		{name: "give nothing to a user that requests too much", breaks: less, edits: []mutation{{
 			effective, "} else if u.All || r.isPrefix() {", "} else if (u.All || r.isPrefix()) && !MUTANT {",

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -66,5 +66,5 @@ func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
 		return true
 	}
 	m := c.MemberByID(p.MemberID)
-	return (m != nil && !m.Learner) || procedures.Promotable(c, &p)
+	return (m != nil && !m.Learner) || health.Promotable(c, &p)
 }

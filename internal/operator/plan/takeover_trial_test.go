@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
-	"github.com/quorate/quorate/internal/operator/plan/rules/takeover"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -139,7 +139,7 @@ func TestTakeover_TrialWarnings(t *testing.T) {
 		},
 		"names were omitted": {found(func(r *podresult.SourceReport) { r.Omitted = 7 }), "NotCompared", "7"},
 	} {
-		got := takeover.TrialWarnings(tt.Build(), tt.record().Trial())
+		got := takeovers.TrialWarnings(tt.Build(), tt.record().Trial())
 		if tt.reason == "" && len(got) > 0 || tt.reason != "" &&
 			(len(got) != 1 || got[0].Reason != tt.reason || !strings.Contains(got[0].Message, tt.data)) {
 			t.Errorf("%s: got %+v, want %q with %q", name, got, tt.reason, tt.data)

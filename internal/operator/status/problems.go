@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
-	"github.com/quorate/quorate/internal/operator/plan/rules/canary"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 )
 
 // lingeringBlockers returns the blocking causes that the Pods do not show at this moment, but that are not gone either.
@@ -126,7 +126,7 @@ func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 		lingering := slices.DeleteFunc(c.LingeringProblems(m), func(p reasons.Problem) bool { return listed(known, p) })
 		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
 		if p := c.Problem(m); p != nil && (!p.Vague || !exact) {
-			all = append(all, p.Do(canary.CrashAdvice(c, m, *p)))
+			all = append(all, p.Do(templates.CrashAdvice(c, m, *p)))
 		} else {
 			all = append(all, lingering...)
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan/rules/takeover"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 )
 
 // maxSourceMembers is the CRD's limit for status.takeOver.members.
@@ -35,7 +35,7 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	case c.IsTakeoverCanceled(r):
 		s.Result = new(v1alpha1.TakeOverCanceling)
 	case r == c.ActiveReseed():
-		s.Deadline, s.Warnings = inSeconds(c.PauseDeadline(r)), takeover.TrialWarnings(c, r.Trial())
+		s.Deadline, s.Warnings = inSeconds(c.PauseDeadline(r)), takeovers.TrialWarnings(c, r.Trial())
 	case t.Resumed:
 		s.Result = new(v1alpha1.TakeOverRolledBack)
 	case c.RollingBack():
@@ -50,14 +50,14 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 // showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled
 // takeover never does.
 func showsCopy(c *state.Cluster, r *state.Reseed) bool {
-	return (r != c.ActiveReseed() && !c.IsTakeoverCanceled(r)) || takeover.AwaitsStop(c, r)
+	return (r != c.ActiveReseed() && !c.IsTakeoverCanceled(r)) || takeovers.AwaitsStop(c, r)
 }
 
 func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 	s := &v1alpha1.TakeOverStatus{
 		SourceID: metadata.FormatID(t.ClusterID), SourceVersion: nilWhenEmpty(t.Version), Size: new(t.Size),
 		Keys: new(int64(t.Keys)), TrialTime: inSeconds(t.At),
-		ExpectedPause: &metav1.Duration{Duration: takeover.ExpectedPause(t)},
+		ExpectedPause: &metav1.Duration{Duration: takeovers.ExpectedPause(t)},
 		CopyTime:      &metav1.Duration{Duration: t.CopyTime()},
 	}
 	for _, m := range t.Members[:min(len(t.Members), maxSourceMembers)] {
@@ -74,11 +74,11 @@ func nextCommand(c *state.Cluster, problems reasons.Problems) string {
 	for _, p := range problems {
 		switch p.Cause {
 		case reasons.TakeOverReady, reasons.StopSource:
-			return takeover.AdoptCommand(c)
+			return takeovers.AdoptCommand(c)
 		case reasons.TakeOverCanceled:
-			return takeover.RetryCommand(c)
+			return takeovers.RetryCommand(c)
 		case reasons.StartSource, reasons.SourceLost:
-			return takeover.RollBackCommand(c)
+			return takeovers.RollBackCommand(c)
 		}
 	}
 	return ""

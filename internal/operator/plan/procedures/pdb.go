@@ -80,13 +80,3 @@ func teachesLearner(c *state.Cluster) bool {
 // PDBLeadTime is how long the PDB protects the majority of one voter more while a new learner starts, so that its
 // promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
 const PDBLeadTime = 15 * time.Second
-
-// Promotable reports whether the learner in the Pod is labeled as a voter and may become one at any moment, even
-// through a call whose response was lost. etcd does not promote one that is down, so that must not block a drain
-// forever.
-func Promotable(c *state.Cluster, p *state.Pod) bool {
-	if p == nil || !p.Voter {
-		return false
-	}
-	return p.Running || p.Ready || (p.LastExit != nil && c.Now.Sub(p.LastExit.At) < time.Minute)
-}

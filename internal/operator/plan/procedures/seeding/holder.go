@@ -3,11 +3,10 @@ package seeding
 import (
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -63,7 +62,7 @@ func needsLock(c *state.Cluster, r *state.Reseed) bool {
 // every member of the source is stopping, and the new etcd will wait for the holder's lock.
 // Invariant: no new member serves while an old one answers.
 func StartsBehindLock(c *state.Cluster) bool {
-	source, h := TakeoverSource(c), c.Holder
+	source, h := takeovers.SourceOf(c), c.Holder
 	stopping := len(source.Stopping) > 0 && len(source.Stopping) == len(source.Answering)
 	locked := h != nil && h.Locked && nodes.TakesPods(c, h.Node)
 	return stopping && locked && len(source.Unproven) == 0
@@ -85,10 +84,4 @@ func handoverEnd(c *state.Cluster) time.Time {
 		}
 	}
 	return c.Now
-}
-
-// TakeoverSource returns what is known about the source. Without an observation, nothing is proven and nothing is
-// silent.
-func TakeoverSource(c *state.Cluster) state.TakeoverSource {
-	return ptr.Deref(c.Source, state.TakeoverSource{})
 }

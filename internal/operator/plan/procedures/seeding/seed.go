@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -190,7 +191,8 @@ func reportFailedRestore(w *planner.Planner, r *state.Reseed) {
 // reportFailedCopy reports why a running etcd could not be copied. A refusal contains its own advice.
 func reportFailedCopy(w *planner.Planner, r *state.Reseed) {
 	s := r.SeedPod
-	failure, retry := strings.TrimRight(s.Failure, ". "), reasons.RetryCopy.With(RepeatTrialCommand(w.Cluster, r))
+	failure := strings.TrimRight(s.Failure, ". ")
+	retry := reasons.RetryCopy.With(takeovers.RepeatTrialCommand(w.Cluster, r))
 	switch {
 	case r.Takeover.Trial != nil:
 		w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
@@ -283,13 +285,3 @@ func CancelReseed(w *planner.Planner, r *state.Reseed) {
 
 // TakeoverRefusedPrefix introduces the reason why a takeover is refused.
 const TakeoverRefusedPrefix = "the source is unchanged, and the takeover cannot begin: "
-
-// RepeatTrialCommand is the command that starts another trial copy.
-func RepeatTrialCommand(c *state.Cluster, r *state.Reseed) string {
-	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, jobs.SeedPodName(c.Object.Name, r.ID()))
-}
-
-// HasOutdatedAuthentication reports whether spec.access has changed since the data was put on the new volume.
-func HasOutdatedAuthentication(c *state.Cluster, r *state.Reseed) bool {
-	return r.Seeded() && r.Volume.Authentication != jobs.InitialAuthentication(c)
-}

@@ -270,12 +270,3 @@ func otherVoterDown(c *state.Cluster, name string) bool {
 		return m.Name != name && m.Health == state.Unhealthy && (!m.Probe.Answered || !c.Etcd.Serving)
 	})
 }
-
-// CrashAdvice is the action for a canary that keeps crashing; NoAction for any other problem.
-func CrashAdvice(c *state.Cluster, m state.Member, p reasons.Problem) reasons.Action {
-	if p.Reason != reasons.CrashLoop.Reason || p.Cause == reasons.FlagRejected ||
-		!member.Unproven(c) || !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued {
-		return reasons.NoAction
-	}
-	return reasons.CorrectTemplate.And(p.Advice())
-}

@@ -131,7 +131,7 @@ func podFailure(c *state.Cluster, m state.Member) *startFailure {
 		problem = nil
 	}
 	if problem != nil {
-		problem = new(problem.Do(CrashAdvice(c, m, *problem)))
+		problem = new(problem.Do(templates.CrashAdvice(c, m, *problem)))
 	}
 	silent := (!p.Running && p.LastExit == nil) || (p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.WasReady &&
 		!health.IsLoading(c, m) && !m.Probe.Answered && c.Etcd.Serving)

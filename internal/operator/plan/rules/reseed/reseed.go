@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -77,7 +78,7 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 		reportFailedRecovery(w, r)
 	case r.Kind() == state.KindRestore && restoreEdited(c, r):
 		seeding.CancelReseed(w, r)
-	case r.Kind() == state.KindRestore && seeding.HasOutdatedAuthentication(c, r):
+	case r.Kind() == state.KindRestore && restores.HasOutdatedAuthentication(c, r):
 		// Invariant: restored data starts with today's authentication. Users may have got certificates since it was read.
 		seeding.CancelReseed(w, r)
 	case r.Kind() == state.KindRestore && !r.Seeded(): // nothing stops before the data is there

@@ -45,7 +45,7 @@ func AdvanceLearner(w *planner.Planner) {
 		return
 	}
 	procedures.CancelUnwantedRemovals(w, 0)
-	w.PDB.Promoting = procedures.Promotable(c, l.Pod) || justBegan(l.Pod)
+	w.PDB.Promoting = health.Promotable(c, l.Pod) || justBegan(l.Pod)
 	if l.Health == state.Healthy {
 		promoteLearner(w, *l)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -34,7 +35,7 @@ func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 		tryCopy(w, r)
 		return
 	}
-	if why := cancelReason(c, r); why != "" {
+	if why := takeovers.CancelReason(c, r); why != "" {
 		w.Propose(unconditional, steps.CancelTakeOver{Record: r.Object, Why: why}, v1alpha1.ReasonTakingOver, why)
 		return
 	}
@@ -55,9 +56,9 @@ func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 
 // tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
 func tryCopy(w *planner.Planner, r *state.Reseed) {
-	c, source, s := w.Cluster, seeding.TakeoverSource(w.Cluster), r.SeedPod
+	c, source, s := w.Cluster, takeovers.SourceOf(w.Cluster), r.SeedPod
 	switch {
-	case trialOutdated(c, r):
+	case takeovers.TrialOutdated(c, r):
 		seeding.CancelReseed(w, r)
 	case len(source.Conflicts) > 0:
 		refuseTakeover(w, reasons.TakeoverRefused,
@@ -83,16 +84,16 @@ func tryCopy(w *planner.Planner, r *state.Reseed) {
 // awaitConsent begins the takeover once everything that can be checked without a fence is in order.
 func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	c, id := w.Cluster, metadata.FormatID(trial.ClusterID)
-	if why, do := whyUnfit(c, trial.SourceReport); why != "" {
+	if why, do := takeovers.WhyUnfit(c, trial.SourceReport); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why,
-			reasons.RetryAfterSourceFix.With(do, seeding.RepeatTrialCommand(c, r)))
+			reasons.RetryAfterSourceFix.With(do, takeovers.RepeatTrialCommand(c, r)))
 		return
 	}
-	if why, do := specAgainstTrial(c, trial); why != "" {
+	if why, do := takeovers.SpecAgainstTrial(c, trial); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why, do)
 		return
 	}
-	if why, do := podNamesRefusal(c); why != "" {
+	if why, do := takeovers.PodNamesRefusal(c); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why, do)
 		return
 	}
@@ -103,10 +104,10 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	if c.Source != nil {
 		w.Signals.NeedsDryRun = switchWrites(c, r)
 	}
-	why, do := notReadyToFence(c, r)
+	why, do := takeovers.NotReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
 	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
-	case consent != nil && !consentsTo(c, trial):
+	case consent != nil && !takeovers.ConsentsTo(c, trial):
 		refuseTakeover(w, reasons.TakeoverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at "+
 			"spec.adopt.endpoints has the ID %s", *consent, id), reasons.CheckSourceEndpoints)
 	case why != "":
@@ -125,11 +126,11 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 
 // askForConsent reports the trial copy, and names its warnings.
 func askForConsent(w *planner.Planner, t *state.Trial) {
-	c, pause := w.Cluster, ExpectedPause(t)
-	do := reasons.TakeOver.With(AdoptCommand(c), t.ClusterID)
+	c, pause := w.Cluster, takeovers.ExpectedPause(t)
+	do := reasons.TakeOver.With(takeovers.AdoptCommand(c), t.ClusterID)
 	w.Report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
 		"the source is unchanged", t.ClusterID, t.Version, state.Count(len(t.Members), "member"), state.FormatBytes(t.Size))).
-		Then(fmt.Sprintf("The takeover will pause writes for about %s%s", pause, warningsInBrief(c, t))).Do(do).
+		Then(fmt.Sprintf("The takeover will pause writes for about %s%s", pause, takeovers.WarningsInBrief(c, t))).Do(do).
 		Blocking(planner.Everything).Brief())
 }
 
@@ -141,7 +142,7 @@ func refuseTakeover(w *planner.Planner, cause *reasons.Cause, why string, do rea
 // copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
 func copyBehindFence(w *planner.Planner, r *state.Reseed) {
 	c, s := w.Cluster, r.SeedPod
-	if a := seeding.TakeoverSource(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
+	if a := takeovers.SourceOf(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
 		w.Ensure(steps.RecordFence{Record: r.Object, At: c.Now})
 	}
 	switch {
@@ -164,7 +165,7 @@ func copyBehindFence(w *planner.Planner, r *state.Reseed) {
 
 // awaitSilence reports whether a member of the source may still serve clients, and says what is being waited for.
 func awaitSilence(w *planner.Planner, r *state.Reseed) bool {
-	c, source := w.Cluster, seeding.TakeoverSource(w.Cluster)
+	c, source := w.Cluster, takeovers.SourceOf(w.Cluster)
 	switch silent := source.SilentSince; {
 	case silent.IsZero():
 		askToStop(w, c.PauseDeadline(r), "The takeover is canceled if it still responds at the deadline")
@@ -175,7 +176,7 @@ func awaitSilence(w *planner.Planner, r *state.Reseed) bool {
 		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
 		w.Report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
 			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
-			Do(reasons.StartSourceIfUnsure.With(patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())))).
+			Do(reasons.StartSourceIfUnsure.With(takeovers.PatchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())))).
 			Blocking(planner.Everything).Brief())
 	case c.Now.Before(silent.Add(drainTime)):
 		awaitDrain(w)
@@ -196,7 +197,7 @@ func awaitDrain(w *planner.Planner) {
 func askToStop(w *planner.Planner, deadline time.Time, otherwise string) {
 	p := reasons.StopSource.With("the source is copied, and clients cannot write until all of its members have stopped")
 	p.Deadline = deadline
-	w.Report(p.Then(otherwise).Do(reasons.StopFencedSource.With(AdoptCommand(w.Cluster))).
+	w.Report(p.Then(otherwise).Do(reasons.StopFencedSource.With(takeovers.AdoptCommand(w.Cluster))).
 		Blocking(planner.Everything).Brief())
 }
 
@@ -207,7 +208,7 @@ func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 	switch c := w.Cluster; {
 	case !c.AwaitsFirstMember(r):
 		return
-	case (r.Takeover.LaterWrites || seeding.TakeoverSource(c).Revision > r.Takeover.Copy.Revision) &&
+	case (r.Takeover.LaterWrites || takeovers.SourceOf(c).Revision > r.Takeover.Copy.Revision) &&
 		c.Object.Spec.Adopt != nil:
 		if !r.Takeover.LaterWrites {
 			w.Ensure(steps.RecordLaterWrites{Record: r.Object})
@@ -216,9 +217,9 @@ func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 			"accepted writes that the copy lacks").Do(reasons.KeepUsingSource).Blocking(planner.Everything).Brief())
 	case seeding.StartsBehindLock(c):
 		return
-	case len(seeding.TakeoverSource(c).Answering) > 0:
+	case len(takeovers.SourceOf(c).Answering) > 0:
 		askToStop(w, time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
-	case len(seeding.TakeoverSource(c).Unproven) > 0 && c.Now.Sub(seeding.TakeoverSource(c).SilentSince) < drainTime:
+	case len(takeovers.SourceOf(c).Unproven) > 0 && c.Now.Sub(takeovers.SourceOf(c).SilentSince) < drainTime:
 		awaitDrain(w) // it may have come back and been stopped again
 	default:
 		return
@@ -229,7 +230,7 @@ func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 // undoTakeover cleans up after a canceled takeover: the Pod and the fence, and the rest once the consent is gone. Until
 // then the record keeps the same consent from fencing the source again.
 func undoTakeover(w *planner.Planner, r *state.Reseed) {
-	t, source := r.Takeover, seeding.TakeoverSource(w.Cluster)
+	t, source := r.Takeover, takeovers.SourceOf(w.Cluster)
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	switch {
 	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
@@ -250,7 +251,7 @@ func undoTakeover(w *planner.Planner, r *state.Reseed) {
 
 // discardCopy deletes the volume and the record of a canceled takeover, once the user has removed the consent.
 func discardCopy(w *planner.Planner, r *state.Reseed) {
-	c, t, answer := w.Cluster, r.Takeover, seeding.TakeoverSource(w.Cluster).Answer
+	c, t, answer := w.Cluster, r.Takeover, takeovers.SourceOf(w.Cluster).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	present := r.Volume != nil && !r.Volume.Terminating
 	switch final := r.HasVolume() && t.Copy != nil; {
@@ -258,9 +259,10 @@ func discardCopy(w *planner.Planner, r *state.Reseed) {
 	case final && (!t.Intact || answer == nil || answer.Revision < t.Copy.Revision):
 		keepCopy(w, r)
 	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
-	case consentsTo(c, t.Trial):
+	case takeovers.ConsentsTo(c, t.Trial):
 		w.Report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
-			Suggest(reviewAdvice(t.Trial)).Do(reasons.RetryTakeover.With(RetryCommand(c))).Blocking(planner.Everything).Brief())
+			Suggest(takeovers.ReviewAdvice(t.Trial)).Do(reasons.RetryTakeover.With(takeovers.RetryCommand(c))).
+			Blocking(planner.Everything).Brief())
 	case present:
 		w.Propose(unconditional, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil:

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -52,7 +53,7 @@ func refuseWithoutRecord(w *planner.Planner) {
 // awaitReturn leaves the members to the other rules until the source has shown that it can take over again.
 func awaitReturn(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
-	switch a := seeding.TakeoverSource(w.Cluster).Answer; {
+	switch a := takeovers.SourceOf(w.Cluster).Answer; {
 	case a == nil:
 		w.Report(askToStart(w.Cluster, reasons.StartSource).Blocking())
 	case hasItsData(a, r):
@@ -91,7 +92,7 @@ func stopForRollBack(w *planner.Planner) bool {
 // resumeSource gives the cluster up once its members have stopped, and lifts the fence.
 func resumeSource(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
-	switch a := seeding.TakeoverSource(w.Cluster).Answer; {
+	switch a := takeovers.SourceOf(w.Cluster).Answer; {
 	case a == nil:
 		w.Report(askToStart(w.Cluster, reasons.SourceLost).Blocking(planner.Everything))
 	case r.Takeover.RolledBack:
@@ -112,9 +113,9 @@ func hasItsData(a *state.SourceAnswer, r *state.Reseed) bool {
 }
 
 func askToStart(c *state.Cluster, cause *reasons.Cause) reasons.Problem {
-	source := seeding.TakeoverSource(c)
+	source := takeovers.SourceOf(c)
 	return cause.With(cmp.Or(source.Problem, source.Err)).
-		Do(orCancel(c, reasons.StartSourceForRollback.With(RollBackCommand(c)))).Brief()
+		Do(orCancel(c, reasons.StartSourceForRollback.With(takeovers.RollBackCommand(c)))).Brief()
 }
 
 // orCancel adds how to cancel the rollback, unless it is too late for that.
@@ -122,7 +123,7 @@ func orCancel(c *state.Cluster, do reasons.Action) reasons.Action {
 	if c.Takeover().Takeover.RolledBack {
 		return do
 	}
-	return do.And(reasons.CancelRollback.With(cancelRollBackCommand(c)))
+	return do.And(reasons.CancelRollback.With(takeovers.CancelRollBackCommand(c)))
 }
 
 func withoutItsData(r *state.Reseed, meanwhile string) reasons.Problem {

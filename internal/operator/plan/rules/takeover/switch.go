@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
-	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 )
 
 // switchWrites lists what the operator creates once the source has stopped. The trial Pod's address stands in for a
@@ -51,6 +51,6 @@ func whyUnresolvable(c *state.Cluster, r *state.Reseed) (why string, do reasons.
 		return "", reasons.NoAction
 	}
 	return "the trial Pod could not resolve a name that was published in an EndpointSlice, which kube-dns ignores, so " +
-			"these headless Services and their Pod names would lead nowhere: " + joinTruncated(headless),
-		reasons.AvoidHeadlessAliases.With(seeding.RepeatTrialCommand(c, r))
+			"these headless Services and their Pod names would lead nowhere: " + takeovers.JoinTruncated(headless),
+		reasons.AvoidHeadlessAliases.With(takeovers.RepeatTrialCommand(c, r))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -19,7 +20,7 @@ func Begin(w *planner.Planner) {
 	switch {
 	case c.Object.Spec.Adopt == nil || c.Latch == nil:
 	case c.IsNew():
-		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: originOfSpec(c.Object.Spec.Adopt)}
+		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: takeovers.OriginOfSpec(c.Object.Spec.Adopt)}
 		begun.ID = records.RestoreID(begun)
 		w.Propose(planner.Creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()},
 			v1alpha1.ReasonTrialCopy, state.TrialWords.Asked)
@@ -27,7 +28,7 @@ func Begin(w *planner.Planner) {
 	case c.Takeover() == nil:
 		w.Report(reasons.TakeoverRefused.With("spec.adopt is ignored, because this cluster already has data").
 			Do(reasons.RemoveAdopt))
-	case seeding.TakeoverSource(c).Returned:
+	case takeovers.SourceOf(c).Returned:
 		w.Report(reasons.SourceRunning.About(metadata.FormatID(c.Takeover().Takeover.Copy.ClusterID)))
 	}
 }

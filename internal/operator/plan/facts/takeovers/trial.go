@@ -1,4 +1,4 @@
-package takeover
+package takeovers
 
 import (
 	"fmt"
@@ -30,7 +30,7 @@ func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reason
 	// With another CA, clients have to change anyway, and get a warning.
 	if lost, _ := uncoveredHosts(c, t); len(lost) > 0 && metadata.TLSMode(c.Object) != v1alpha1.TLSManaged {
 		return "clients would reject this cluster's server certificate, which lacks names that the source's has: " +
-			joinTruncated(lost), reasons.AddSourceNames
+			JoinTruncated(lost), reasons.AddSourceNames
 	}
 	return "", reasons.NoAction
 }
@@ -38,8 +38,8 @@ func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reason
 // requestOverhead is more than a request adds to its key and value.
 const requestOverhead = 1024
 
-// joinTruncated names enough items for someone to act on the list, within the limits of a message.
-func joinTruncated(items []string) string {
+// JoinTruncated names enough items for someone to act on the list, within the limits of a message.
+func JoinTruncated(items []string) string {
 	const most = 12
 	if len(items) > most {
 		return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
@@ -85,8 +85,8 @@ func hostOf(address string) string {
 	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
 }
 
-// reviewAdvice is the advice after a canceled takeover whose fence let any user change users and roles.
-func reviewAdvice(t *state.Trial) reasons.Action {
+// ReviewAdvice is the advice after a canceled takeover whose fence let any user change users and roles.
+func ReviewAdvice(t *state.Trial) reasons.Action {
 	if t == nil || !skipsPermissions(t) {
 		return reasons.NoAction
 	}

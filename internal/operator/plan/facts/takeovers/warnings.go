@@ -1,4 +1,4 @@
-package takeover
+package takeovers
 
 import (
 	"fmt"
@@ -12,7 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
-	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 )
 
 // maxWarning is within the CRD's limit for the message of a warning.
@@ -45,8 +44,8 @@ func TrialWarnings(c *state.Cluster, t *state.Trial) []v1alpha1.TakeOverWarning 
 	return all
 }
 
-// warningsInBrief continues a sentence with the reasons of the warnings.
-func warningsInBrief(c *state.Cluster, t *state.Trial) string {
+// WarningsInBrief continues a sentence with the reasons of the warnings.
+func WarningsInBrief(c *state.Cluster, t *state.Trial) string {
 	var names []string
 	for _, w := range TrialWarnings(c, t) {
 		names = append(names, w.Reason)
@@ -67,7 +66,7 @@ func permissionsWarning(_ *state.Cluster, t *state.Trial) string {
 }
 
 func egressWarning(c *state.Cluster, _ *state.Trial) string {
-	names := seeding.TakeoverSource(c).Policies.Egress
+	names := SourceOf(c).Policies.Egress
 	if len(names) == 0 {
 		return ""
 	}
@@ -77,7 +76,7 @@ func egressWarning(c *state.Cluster, _ *state.Trial) string {
 }
 
 func ingressWarning(c *state.Cluster, _ *state.Trial) string {
-	names := seeding.TakeoverSource(c).Policies.Ingress
+	names := SourceOf(c).Policies.Ingress
 	if len(names) == 0 {
 		return ""
 	}
@@ -118,7 +117,7 @@ func hostsWarning(c *state.Cluster, t *state.Trial) string {
 	if len(carried)+len(others) == 0 {
 		return ""
 	}
-	return "Only the source's server certificate is valid for " + joinTruncated(slices.Concat(carried, others)) + ". If " +
+	return "Only the source's server certificate is valid for " + JoinTruncated(slices.Concat(carried, others)) + ". If " +
 		"clients will reach this cluster by one of these, add it to tls.extraSANs, and to a certificate that you issue."
 }
 
@@ -128,7 +127,7 @@ func advertisedWarning(c *state.Cluster, t *state.Trial) string {
 		return ""
 	}
 	return "None of the URLs that the source advertises is in clientService.aliases or clientService.podNames: " +
-		joinTruncated(t.Advertised) + ". Clients that discover members, such as etcd's Go client with AutoSyncInterval, " +
+		JoinTruncated(t.Advertised) + ". Clients that discover members, such as etcd's Go client with AutoSyncInterval, " +
 		"must be restarted after the takeover."
 }
 
@@ -172,7 +171,7 @@ func byManager(objects []state.ManagedObject) string {
 }
 
 func servicesWarning(c *state.Cluster, _ *state.Trial) string {
-	services := seeding.TakeoverSource(c).Services
+	services := SourceOf(c).Services
 	if len(services) == 0 {
 		return ""
 	}
@@ -182,7 +181,7 @@ func servicesWarning(c *state.Cluster, _ *state.Trial) string {
 }
 
 func needsWarning(c *state.Cluster, _ *state.Trial) string {
-	needs := seeding.TakeoverSource(c).Needs
+	needs := SourceOf(c).Needs
 	if len(needs) == 0 {
 		return ""
 	}
@@ -198,7 +197,7 @@ func gapsWarning(c *state.Cluster, t *state.Trial) string {
 	if t.Omitted > 0 {
 		gaps = append(gaps, fmt.Sprintf("%d of the source's certificate names and URLs, because it has too many", t.Omitted))
 	}
-	if unknown := seeding.TakeoverSource(c).Policies.Unknown; unknown != "" {
+	if unknown := SourceOf(c).Policies.Unknown; unknown != "" {
 		gaps = append(gaps, unknown)
 	}
 	if len(gaps) == 0 {

@@ -1,4 +1,6 @@
-package takeover
+// Package takeovers says whether a takeover may begin and finish, and what its clients may notice. The rules act on it,
+// and the status shows it.
+package takeovers
 
 import (
 	"fmt"
@@ -13,24 +15,25 @@ import (
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
-	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 )
 
-// originOfSpec is the part of spec.adopt that selects the source.
-func originOfSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
+// OriginOfSpec is the part of spec.adopt that selects the source.
+func OriginOfSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
 	if spec == nil {
 		return nil
 	}
 	return &state.TakeoverOrigin{Endpoints: spec.Endpoints, ClientSecret: spec.ClientSecret}
 }
 
-// consentsTo reports whether spec.adopt.takeOver names the cluster of the trial copy.
-func consentsTo(c *state.Cluster, trial *state.Trial) bool {
+// ConsentsTo reports whether spec.adopt.takeOver names the cluster of the trial copy.
+func ConsentsTo(c *state.Cluster, trial *state.Trial) bool {
 	spec := c.Object.Spec.Adopt
 	if spec == nil || trial == nil {
 		return false
@@ -39,18 +42,18 @@ func consentsTo(c *state.Cluster, trial *state.Trial) bool {
 	return err == nil && id == trial.ClusterID
 }
 
-// trialOutdated reports whether the trial needs another record or another volume.
-func trialOutdated(c *state.Cluster, r *state.Reseed) bool {
+// TrialOutdated reports whether the trial needs another record or another volume.
+func TrialOutdated(c *state.Cluster, r *state.Reseed) bool {
 	v := r.Volume
-	return !equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
+	return !equality.Semantic.DeepEqual(OriginOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
 		(v != nil && ((v.Request != volumes.SpecSize(c) && v.SizeInSpec != volumes.SpecSize(c)) ||
 			v.MemberID != records.SeededMember(c.Object, *r).MemberID ||
 			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")))
 }
 
-// whyUnfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
+// WhyUnfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
 // Invariant: a takeover neither opens a source that has authentication, nor locks out the clients of one that has none.
-func whyUnfit(c *state.Cluster, source podresult.SourceReport) (why string, do reasons.Action) {
+func WhyUnfit(c *state.Cluster, source podresult.SourceReport) (why string, do reasons.Action) {
 	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
 	var hidden []string
 	for _, m := range source.Members {
@@ -72,23 +75,23 @@ func whyUnfit(c *state.Cluster, source podresult.SourceReport) (why string, do r
 	return "", reasons.NoAction
 }
 
-// specAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
-func specAgainstTrial(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
+// SpecAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
+func SpecAgainstTrial(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
 	switch copying := t.CopyTime(); {
 	case c.AsksRollBack():
 		return "spec.adopt.rollBack is set, but there is no takeover to roll back", reasons.RemoveRollBack
 	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
 		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
 		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
-			state.StopMargin, c.MaxPause()), reasons.IncreaseMaxPause.With(patchAdopt(c, "maxPause", ample))
+			state.StopMargin, c.MaxPause()), reasons.IncreaseMaxPause.With(PatchAdopt(c, "maxPause", ample))
 	}
 	why, do = unusableForClients(c, t)
 	return why, do
 }
 
-// notReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
-func notReadyToFence(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
-	source := seeding.TakeoverSource(c)
+// NotReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
+func NotReadyToFence(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
+	source := SourceOf(c)
 	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
 		return slices.Contains(source.Answering, url) && !slices.Contains(source.Unproven, url)
 	})
@@ -97,7 +100,7 @@ func notReadyToFence(c *state.Cluster, r *state.Reseed) (why string, do reasons.
 		return "the operator cannot reach the source at " + state.Abbreviate(unreached) + ", so it could not tell when the " +
 				"source " +
 				"has stopped",
-			reasons.CheckSourceMembers.With(seeding.RepeatTrialCommand(c, r))
+			reasons.CheckSourceMembers.With(RepeatTrialCommand(c, r))
 	case source.Err != "":
 		return "the operator cannot query the source, so it could not lift a fence: " + source.Err,
 			reasons.CheckSourceQuorum
@@ -115,17 +118,17 @@ func AdoptCommand(c *state.Cluster) string {
 // RollBackCommand is the command that returns to the source.
 func RollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --rollback" }
 
-// cancelRollBackCommand is the command that keeps the new cluster, and stops the source again.
-func cancelRollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --cancel-rollback" }
+// CancelRollBackCommand is the command that keeps the new cluster, and stops the source again.
+func CancelRollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --cancel-rollback" }
 
-// patchAdopt is the command that sets a field of spec.adopt to a JSON value.
-func patchAdopt(c *state.Cluster, field, value string) string {
+// PatchAdopt is the command that sets a field of spec.adopt to a JSON value.
+func PatchAdopt(c *state.Cluster, field, value string) string {
 	return fmt.Sprintf(`kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p '{"spec":{"adopt":{"%s":%s}}}'`,
 		c.Object.Namespace, c.Object.Name, field, value)
 }
 
 // RetryCommand withdraws the consent of a canceled takeover, after which a new trial copy is made.
-func RetryCommand(c *state.Cluster) string { return patchAdopt(c, "takeOver", "null") }
+func RetryCommand(c *state.Cluster) string { return PatchAdopt(c, "takeOver", "null") }
 
 // switchTime is roughly what a takeover takes besides the copy: to stop the source, to start the first member, and for
 // clients to reconnect.
@@ -134,12 +137,12 @@ const switchTime = 10 * time.Second
 // ExpectedPause estimates how long clients cannot write.
 func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
 
-// cancelReason says why a takeover that has the consent must not finish; empty if it may.
-func cancelReason(c *state.Cluster, r *state.Reseed) string {
+// CancelReason says why a takeover that has the consent must not finish; empty if it may.
+func CancelReason(c *state.Cluster, r *state.Reseed) string {
 	switch t, s := r.Takeover, r.SeedPod; {
 	case t.Canceled != "":
 		return t.Canceled
-	case !consentsTo(c, t.Trial):
+	case !ConsentsTo(c, t.Trial):
 		return "spec.adopt.takeOver was removed or changed"
 	case c.AsksRollBack():
 		return "spec.adopt.rollBack was set"
@@ -160,19 +163,19 @@ func cancelReason(c *state.Cluster, r *state.Reseed) string {
 // specChanged reports whether the spec no longer fits the takeover.
 // Invariant: the copy starts with today's authentication.
 func specChanged(c *state.Cluster, r *state.Reseed) bool {
-	why, _ := whyUnfit(c, r.Takeover.Trial.SourceReport)
+	why, _ := WhyUnfit(c, r.Takeover.Trial.SourceReport)
 	unusable, _ := unusableForClients(c, r.Takeover.Trial)
 	return why != "" || unusable != "" ||
-		!equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
+		!equality.Semantic.DeepEqual(OriginOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
 		r.Takeover.Fence != records.FenceOf(c.Object, *r) || (!r.Seeded() && r.Version != c.Version()) ||
-		seeding.HasOutdatedAuthentication(c, r)
+		restores.HasOutdatedAuthentication(c, r)
 }
 
 // pauseOverdue reports whether maxPause is over. While the Pod fails or the source cannot be asked, there may be a
 // fence that the operator has not seen, so the time then counts from the Pod's creation.
 func pauseOverdue(c *state.Cluster, r *state.Reseed) bool {
 	deadline := c.PauseDeadline(r)
-	if s := r.SeedPod; deadline.IsZero() && s != nil && (s.Failure != "" || seeding.TakeoverSource(c).Err != "") {
+	if s := r.SeedPod; deadline.IsZero() && s != nil && (s.Failure != "" || SourceOf(c).Err != "") {
 		deadline = s.Created.Add(c.MaxPause())
 	}
 	return !deadline.IsZero() && !c.Now.Before(deadline)
@@ -187,9 +190,9 @@ func lastFailure(s *state.SeedPod) string {
 
 // copyOutdated says why the final copy must not start; empty if it may.
 func copyOutdated(c *state.Cluster, r *state.Reseed) string {
-	unusable, _ := whyUnfit(c, *r.Takeover.Copy)
+	unusable, _ := WhyUnfit(c, *r.Takeover.Copy)
 	// Invariant: the last answer of the source showed the fence and the copy's revisions.
-	changed := changedSinceCopy(seeding.TakeoverSource(c), r.Takeover.Copy)
+	changed := changedSinceCopy(SourceOf(c), r.Takeover.Copy)
 	switch {
 	case changed != "":
 		return changed
@@ -197,7 +200,7 @@ func copyOutdated(c *state.Cluster, r *state.Reseed) string {
 		return unusable
 	case !r.HasVolume():
 		return "the volume with the copy was deleted"
-	case len(seeding.TakeoverSource(c).Answering) > 0 && pauseOverdue(c, r):
+	case len(SourceOf(c).Answering) > 0 && pauseOverdue(c, r):
 		return fmt.Sprintf("the source was not stopped within spec.adopt.maxPause (%s)", c.MaxPause())
 	}
 	return ""
@@ -219,16 +222,27 @@ func changedSinceCopy(source state.TakeoverSource, copied *podresult.SourceRepor
 
 // AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
 func AwaitsStop(c *state.Cluster, r *state.Reseed) bool {
-	return r == c.ActiveReseed() && r.Takeover.Copy != nil && r.Seeded() && cancelReason(c, r) == ""
+	return r == c.ActiveReseed() && r.Takeover.Copy != nil && r.Seeded() && CancelReason(c, r) == ""
 }
 
-// podNamesRefusal says why a takeover must not begin with the Pod names in the spec, and what to do. Both are empty if
+// PodNamesRefusal says why a takeover must not begin with the Pod names in the spec, and what to do. Both are empty if
 // it may.
-func podNamesRefusal(c *state.Cluster) (why string, do reasons.Action) {
+func PodNamesRefusal(c *state.Cluster) (why string, do reasons.Action) {
 	for _, a := range c.Aliases {
 		if a.Manager.Kind != "" {
 			return aliases.ManagerDanger(a), aliases.ManagerAdvice(c, a)
 		}
 	}
 	return "", reasons.NoAction
+}
+
+// SourceOf returns what is known about the source. Without an observation, nothing is proven and nothing is
+// silent.
+func SourceOf(c *state.Cluster) state.TakeoverSource {
+	return ptr.Deref(c.Source, state.TakeoverSource{})
+}
+
+// RepeatTrialCommand is the command that starts another trial copy.
+func RepeatTrialCommand(c *state.Cluster, r *state.Reseed) string {
+	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, jobs.SeedPodName(c.Object.Name, r.ID()))
 }

@@ -1,0 +1,17 @@
+package health
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Promotable reports whether the learner in the Pod is labeled as a voter and may become one at any moment, even
+// through a call whose response was lost. etcd does not promote one that is down, so that must not block a drain
+// forever.
+func Promotable(c *state.Cluster, p *state.Pod) bool {
+	if p == nil || !p.Voter {
+		return false
+	}
+	return p.Running || p.Ready || (p.LastExit != nil && c.Now.Sub(p.LastExit.At) < time.Minute)
+}
