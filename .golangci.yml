@@ -80,13 +80,13 @@ linters:
             - {pkg: github.com/quorate/quorate/internal/cluster/diagnosis, desc: "decisions do not observe"}
             - {pkg: github.com/quorate/quorate/internal/etcd, desc: "decisions are pure: no etcd client"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "decisions do not know the controllers"}
-        # A backup is only a client of its cluster.
-        backups-change-no-cluster:
+        # Backups and users are only clients of their cluster.
+        clients-change-no-cluster:
           list-mode: lax
-          files: ["**/internal/operator/backups/**", "**/controllers/etcdarchive/**", "**/controllers/etcdbackup/**"]
+          files: ["**/internal/operator/backups/**", "**/controllers/*/**"]
           deny:
-            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "backups do not act on a cluster"}
-            - {pkg: github.com/quorate/quorate/internal/operator/steps, desc: "backups do not act on a cluster"}
+            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "only the EtcdCluster's controller acts on a cluster"}
+            - {pkg: github.com/quorate/quorate/internal/operator/steps, desc: "only the EtcdCluster's controller acts on a cluster"}
         # The plugin's libraries stay out of the operator.
         operator-is-no-command-line:
           list-mode: lax
@@ -136,6 +136,20 @@ linters:
           deny:
             - {pkg: github.com/quorate/quorate/internal/operator, desc: "imports point down: move what both need below"}
             - {pkg: github.com/quorate/quorate/internal/plugin, desc: "imports point down: move what both need below"}
+        operator-imports-no-plugin:
+          list-mode: lax
+          files: ["**/internal/operator/**", "**/controllers/**", "!$test"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/plugin, desc: "move what the operator and the plugin need below both"}
+        plugin-imports-no-operator:
+          list-mode: lax
+          files: ["**/internal/plugin/**", "**/cmd/kubectl-quorate/**", "!$test"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator, desc: "move what the operator and the plugin need below both"}
+        controllers-are-on-top:
+          list-mode: lax
+          files: ["**/internal/**"]
+          deny:
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down: move what both need below"}
         # A Pod's program and the operator can be of different releases. What they share is a stored format.
         pods-do-not-know-the-observation:
@@ -151,16 +165,16 @@ linters:
           deny:
             - {pkg: github.com/quorate/quorate/internal/cluster/state, desc: "this runs in Pods: report through podresult"}
         # In the planner, they point from the list to rules, procedures, the planner and facts.
-        rules-stand-alone:
+        only-the-list-imports-rules:
           list-mode: lax
-          files: ["**/internal/operator/plan/*/**"]
+          files: ["**/*.go", "!**/internal/operator/plan/*.go"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/operator/plan/rules, desc: "only plan.go imports rules: move what both need to facts or procedures"}
         procedures-are-for-rules:
           list-mode: lax
-          files: ["**/internal/operator/plan/facts/**", "**/internal/operator/plan/planner/**"]
+          files: ["**/*.go", "!**/internal/operator/plan/rules/**", "!**/internal/operator/plan/procedures/**", "!$test"]
           deny:
-            - {pkg: github.com/quorate/quorate/internal/operator/plan/procedures, desc: "imports point down: only rules call procedures"}
+            - {pkg: github.com/quorate/quorate/internal/operator/plan/procedures, desc: "only rules call procedures: move what only reads to facts"}
         facts-decide-nothing:
           list-mode: lax
           files: ["**/internal/operator/plan/facts/**"]
