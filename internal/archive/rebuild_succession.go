@@ -153,16 +153,24 @@ func (l indexedLineage) ignoresDataOf(earlier indexedLineage, all []indexedLinea
 	return earlier.lastRevision() > 1 && earlier.Created.Before(l.Created) && l.startedEmpty(all)
 }
 
-// wasRolledBack reports whether the same cluster wrote an earlier lineage, as after its volumes were reverted.
-func (l indexedLineage) wasRolledBack(all []indexedLineage) bool {
+// followsOwnCluster reports whether the same cluster wrote an earlier lineage.
+func (l indexedLineage) followsOwnCluster(all []indexedLineage) bool {
 	return l.Cluster != 0 && slices.ContainsFunc(all, func(o indexedLineage) bool {
 		return o.Cluster == l.Cluster && o.Created.Before(l.Created)
 	})
 }
 
+// wasRolledBack reports whether l began because its cluster did not continue its own lineage, as after its volumes were
+// reverted. If two programs began a lineage at once, neither names the other as its parent.
+func (l indexedLineage) wasRolledBack(all []indexedLineage) bool {
+	return l.Cluster != 0 && slices.ContainsFunc(all, func(o indexedLineage) bool {
+		return o.Cluster == l.Cluster && o.ID == l.Parent
+	})
+}
+
 // startedEmpty reports whether the cluster started without data although the folder already had some.
 func (l indexedLineage) startedEmpty(all []indexedLineage) bool {
-	return len(l.Fulls) > 0 && l.firstRevision() < restoreBump && !l.wasRolledBack(all) &&
+	return len(l.Fulls) > 0 && l.firstRevision() < restoreBump && !l.followsOwnCluster(all) &&
 		slices.ContainsFunc(all, func(o indexedLineage) bool { return o.lastRevision() > 1 && o.Created.Before(l.Created) })
 }
 
@@ -172,6 +180,8 @@ func (l indexedLineage) describeOrigin(all []indexedLineage) string {
 	switch origin := l.dataOrigin(); {
 	case l.wasRolledBack(all):
 		return "began at " + at + " when its cluster was rolled back"
+	case l.followsOwnCluster(all):
+		return "began at " + at + " as another lineage of the same cluster"
 	case origin.Recovered:
 		return "began at " + at + " with a recovery from quorum loss"
 	case origin.Lineage != "" && l.rootLineage(all).ID == l.ID:

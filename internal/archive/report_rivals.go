@@ -12,7 +12,8 @@ import (
 )
 
 // Rivals compares a lineage with the others in its folder. It first records that the lineage supersedes those that an
-// administrator has named, unless they are still being written.
+// administrator has named, unless they are still being written. If its cluster has a later lineage, that takes its
+// place, because the next snapshot continues it.
 func Rivals(
 	ctx context.Context, storage store.Store, lineage string, supersedes []string, now time.Time,
 ) (report.Rivalry, error) {
@@ -20,7 +21,18 @@ func Rivals(
 	if err != nil {
 		return report.Rivalry{}, err
 	}
-	return rivalsIn(ctx, all, lineage, supersedes, now)
+	return rivalsIn(ctx, all, lastOfCluster(all, lineage), supersedes, now)
+}
+
+// lastOfCluster returns the last lineage with a copy from the same cluster as this one.
+func lastOfCluster(all []indexedLineage, lineage string) string {
+	var cluster uint64
+	for _, l := range all {
+		if l.ID == lineage || (cluster != 0 && l.Cluster == cluster && len(l.Fulls) > 0) {
+			lineage, cluster = l.ID, l.Cluster
+		}
+	}
+	return lineage
 }
 
 func rivalsIn(
