@@ -24,8 +24,7 @@ var errSuperseded = errors.New("this lineage is superseded")
 type keeper struct {
 	work   string
 	window time.Duration
-	owner  string
-	kept   []string
+	kept   archive.KeptBackups
 	log    io.Writer
 	// keys is what this run has found out about the encryption keys.
 	keys archive.FolderKeyChecks
@@ -43,10 +42,13 @@ func (k *keeper) flags(fs *flag.FlagSet) {
 	fs.StringVar(&k.work, "work", os.TempDir(), "working directory with space for three copies of the database")
 	fs.DurationVar(&k.window, "window", 720*time.Hour, "retention window for point-in-time restores")
 	fs.IntVar(&programs.FirstPort, "first-port", 2379, "first of three ports on the loopback interface")
-	fs.StringVar(&k.owner, "owner", "", "UID of the EtcdArchive. The copies of its deleted EtcdBackups are released")
+	fs.StringVar(&k.kept.Owner, "owner", "", "UID of the EtcdArchive. The copies of its deleted EtcdBackups are released")
 	fs.Func("kept", "UIDs of the existing EtcdBackups, comma-separated", func(s string) error {
-		k.kept = strings.Split(s, ",")
+		k.kept.IDs = strings.Split(s, ",")
 		return nil
+	})
+	fs.Func("kept-at", "RFC 3339 time of that list; later backups are not released (default: now)", func(s string) error {
+		return k.kept.At.UnmarshalText([]byte(s))
 	})
 }
 
@@ -108,8 +110,8 @@ func (k *keeper) keepLineage(ctx context.Context, storage store.Store, u archive
 	if untested != nil && !lasting {
 		return untested
 	}
-	if k.owner != "" {
-		if err := archive.ReleaseNamedBackups(ctx, storage, k.owner, k.kept, clock.Now(ctx)); err != nil {
+	if k.kept.Owner != "" {
+		if err := archive.ReleaseNamedBackups(ctx, storage, k.kept, clock.Now(ctx)); err != nil {
 			return err
 		}
 	}

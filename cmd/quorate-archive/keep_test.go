@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"flag"
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -85,6 +86,34 @@ func TestKeep_EarlierLineageFailsItsTest(t *testing.T) {
 					}
 					return err
 				})
+			})
+		})
+	}
+}
+
+func TestKeep_ReleasesOnlyBackupsThatItsListCouldKnow(t *testing.T) {
+	for listAge, released := range map[time.Duration]bool{47 * time.Hour: true, 49 * time.Hour: false} {
+		inWorld(t, 0, false, false, func(w *world) {
+			w.writeSegments(2)
+			w.read(func(ctx context.Context, storage store.Store) error {
+				lineages, err := archive.Lineages(ctx, storage)
+				if err != nil {
+					return err
+				}
+				own := store.Within(storage, lineages[0].ID)
+				backup := archive.NamedBackup{Name: "before", ID: "1", Owner: "demo", Time: time.Now().Add(-48 * time.Hour)}
+				var given keeper
+				fs := flag.NewFlagSet("keep", flag.ContinueOnError)
+				given.flags(fs)
+				err = fs.Parse([]string{"--owner=demo", "--kept=2", "--kept-at=" + time.Now().Add(-listAge).Format(time.RFC3339)})
+				k := w.keeper(w.t.TempDir())
+				k.kept = given.kept
+				err = errors.Join(err, archive.WriteNamedBackup(ctx, own, backup), k.keep(ctx, storage))
+				left, unlisted := own.List(ctx, "point/", nil)
+				if (len(left) == 0) != released {
+					w.fail("with a list that is %s old, the named backups are %v", listAge, left)
+				}
+				return errors.Join(err, unlisted)
 			})
 		})
 	}

@@ -33,7 +33,7 @@ func snapshot(ctx context.Context, fs *commandLine) error {
 	if err != nil {
 		return err
 	}
-	point.Owner = k.owner
+	point.Owner = k.kept.Owner
 	made, failed := k.runSnapshot(ctx, opened, snapshotRequest{to.connect, point, *schedule, supersedes})
 	if made == nil {
 		return failed

@@ -65,15 +65,23 @@ func FindNamedBackup(ctx context.Context, storage store.Store, wanted NamedBacku
 	return nil, nil
 }
 
-// ReleaseNamedBackups removes the owner's named copies whose IDs are not listed as kept, so that retention applies to
-// them again.
-func ReleaseNamedBackups(ctx context.Context, storage store.Store, owner string, kept []string, now time.Time) error {
+// KeptBackups lists the named backups that an owner still wants.
+type KeptBackups struct {
+	Owner string
+	IDs   []string
+	// At is when the list was made; zero if it is current.
+	At time.Time
+}
+
+// ReleaseNamedBackups removes the owner's named copies that are not kept, so that retention applies to them again.
+// Invariant: a list says nothing about a backup that was taken after it.
+func ReleaseNamedBackups(ctx context.Context, storage store.Store, kept KeptBackups, now time.Time) error {
 	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return err
 	}
 	for _, n := range idx.Backups {
-		released := n.Owner == owner && !slices.Contains(kept, n.ID)
+		released := n.Owner == kept.Owner && !slices.Contains(kept.IDs, n.ID) && n.Time.Before(cmp.Or(kept.At, now))
 		recent := now.Sub(n.Time) < backupGracePeriod
 		if !released || recent {
 			continue

@@ -183,7 +183,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 		{"that is new", "demo", nil, time.Now(), 1},
 		{"that is no longer wanted", "demo", nil, later, 0},
 	} {
-		if err := archive.ReleaseNamedBackups(t.Context(), inside, tt.owner, tt.kept, tt.at); err != nil {
+		if err := archive.ReleaseNamedBackups(t.Context(), inside, archive.KeptBackups{Owner: tt.owner, IDs: tt.kept}, tt.at); err != nil {
 			t.Fatal(err)
 		}
 		if got := names(); len(got) != tt.left {
