@@ -64,8 +64,8 @@ type EtcdArchiveSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="clusterName must be the name of an EtcdCluster in this namespace, such as demo (lower-case letters, digits and '-'), not a Service or a URL"
 	ClusterName string `json:"clusterName,omitempty"`
 
-	// destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The credentials can be changed; the
-	// location is immutable.
+	// destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The endpoint and the credentials can be
+	// changed; the bucket, the prefix and the PVC are immutable.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="[self.?s3.?bucket.orValue(''), self.?s3.?prefix.orValue(''), self.?gcs.?bucket.orValue(''), self.?gcs.?prefix.orValue(''), self.?azure.?account.orValue(''), self.?azure.?container.orValue(''), self.?azure.?prefix.orValue(''), self.?volume.?claimName.orValue('')] == [oldSelf.?s3.?bucket.orValue(''), oldSelf.?s3.?prefix.orValue(''), oldSelf.?gcs.?bucket.orValue(''), oldSelf.?gcs.?prefix.orValue(''), oldSelf.?azure.?account.orValue(''), oldSelf.?azure.?container.orValue(''), oldSelf.?azure.?prefix.orValue(''), oldSelf.?volume.?claimName.orValue('')]",message="the location of an archive cannot be changed: create another EtcdArchive for the new location"
 	Destination ArchiveDestination `json:"destination,omitzero"` //nolint:kubeapilinter // its rules demand a field
@@ -209,6 +209,23 @@ type EtcdArchiveStatus struct {
 	// +optional
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 
+	// location is the storage that this status describes. If spec.destination names another one, earlier results stop
+	// counting, except while the cluster is hibernated.
+	// +optional
+	// +kubebuilder:validation:MaxLength=2048
+	Location *string `json:"location,omitempty"`
+
+	// triedSettings is a hash of the storage settings, such as the names of Secrets, with which a snapshot was last
+	// started. New settings are tried at once.
+	// +optional
+	// +kubebuilder:validation:MaxLength=64
+	TriedSettings *string `json:"triedSettings,omitempty"`
+
+	// unlistedBackups is true if an EtcdBackup was created while the archive's CronJob could not be updated. Retention
+	// keeps its copy until that update, even if the EtcdBackup is deleted.
+	// +optional
+	UnlistedBackups *bool `json:"unlistedBackups,omitempty"`
+
 	// lineage identifies the current revision history. Each lineage has its own folder in storage.
 	// +optional
 	Lineage *string `json:"lineage,omitempty"`
@@ -240,8 +257,8 @@ type EtcdArchiveStatus struct {
 	// +optional
 	LastProvenTime *metav1.Time `json:"lastProvenTime,omitempty"`
 
-	// failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes or
-	// spec.snapshots is added or removed.
+	// failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes, the
+	// location changes, or spec.snapshots is added or removed.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=3

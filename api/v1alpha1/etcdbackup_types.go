@@ -80,7 +80,7 @@ const (
 
 // EtcdBackupStatus describes the stored backup.
 type EtcdBackupStatus struct {
-	// conditions are ActionRequired and Ready. Ready means that the backup can be restored.
+	// conditions are ActionRequired and Ready. Ready means that the backup is stored, and its message says where.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

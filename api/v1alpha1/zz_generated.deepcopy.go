@@ -706,6 +706,21 @@ func (in *EtcdArchiveStatus) DeepCopyInto(out *EtcdArchiveStatus) {
 		*out = new(int64)
 		**out = **in
 	}
+	if in.Location != nil {
+		in, out := &in.Location, &out.Location
+		*out = new(string)
+		**out = **in
+	}
+	if in.TriedSettings != nil {
+		in, out := &in.TriedSettings, &out.TriedSettings
+		*out = new(string)
+		**out = **in
+	}
+	if in.UnlistedBackups != nil {
+		in, out := &in.UnlistedBackups, &out.UnlistedBackups
+		*out = new(bool)
+		**out = **in
+	}
 	if in.Lineage != nil {
 		in, out := &in.Lineage, &out.Lineage
 		*out = new(string)

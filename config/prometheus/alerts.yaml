@@ -149,9 +149,9 @@ spec:
     - name: quorate-archives
       rules:
         - alert: QuorateArchiveOverdue
-          # A hibernated cluster has no new writes to back up. Collectors may overwrite the label cluster, so it only
-          # counts for an older operator, which has no etcd_cluster, and for an older monitor on OpenShift, which
-          # adds the namespace only to cluster.
+          # A hibernated cluster has no new writes to back up, so only a failure that requires action counts.
+          # Collectors may overwrite the label cluster, so it only counts for an older operator, which has no
+          # etcd_cluster, and for an older monitor on OpenShift, which adds the namespace only to cluster.
           expr: |-
             max by (namespace, name) (
               time() - quorate_archive_recoverable_until_timestamp_seconds > 300 + 2 * quorate_archive_interval_seconds
@@ -163,6 +163,9 @@ spec:
                   or label_replace(quorate_archive_info{cluster=~".+/.+"}, "etcd_cluster", "$1", "cluster", "(.*)")
               ) and on (namespace, etcd_cluster)
                 label_replace(quorate_cluster_hibernated == 1, "etcd_cluster", "$1", "name", "(.*)")
+            ) or max by (namespace, name) (
+              quorate_archive_condition{condition="Archiving", status="False"}
+                and on (namespace, name) quorate_archive_condition{condition="ActionRequired", status="True"}
             )
           for: 10m
           labels: {severity: warning}

@@ -13,8 +13,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -59,11 +61,11 @@ type Reconciler struct {
 	Manual pages.URL
 	// Query returns the report of the archiver at an address. It is for tests, and nil means a request over HTTP.
 	Query func(ctx context.Context, address string, after time.Time) (report.Report, error)
+	// KnowsBackups reports whether the EtcdBackup CRD is installed. SetupWithManager sets it.
+	KnowsBackups bool
 
-	// knowsBackups reports whether the EtcdBackup CRD is installed.
-	knowsBackups bool
-	observed     observe.Memory
-	written      act.Memory
+	observed observe.Memory
+	written  act.Memory
 }
 
 // SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
@@ -72,18 +74,30 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 	if !crd.Installed(mgr, "EtcdArchive") {
 		return nil
 	}
-	r.knowsBackups = crd.Installed(mgr, "EtcdBackup")
-	err := ctrl.NewControllerManagedBy(mgr).
+	r.KnowsBackups = crd.Installed(mgr, "EtcdBackup")
+	b := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdArchive{}).
 		Owns(&appsv1.Deployment{}).
 		Owns(&batchv1.CronJob{}).
 		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.archivesOf)).
-		WithOptions(wiring.Options()).
-		Complete(r)
-	if err != nil {
+		WithOptions(wiring.Options())
+	if r.KnowsBackups { // a poll could miss one that is deleted soon, whose copy retention would then keep
+		b.Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(archiveOf),
+			builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+	}
+	if err := b.Complete(r); err != nil {
 		return fmt.Errorf("set up the controller of EtcdArchives: %w", err)
 	}
 	return nil
+}
+
+// archiveOf finds the archive of an EtcdBackup.
+func archiveOf(_ context.Context, obj client.Object) []reconcile.Request {
+	b, is := obj.(*v1alpha1.EtcdBackup)
+	if !is {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ArchiveName}}}
 }
 
 // archivesOf finds the archives of a cluster whose members or certificates may have changed.
@@ -152,7 +166,7 @@ func (r *Reconciler) reconcile(ctx context.Context, a *v1alpha1.EtcdArchive) (ti
 	if err := r.report(ctx, seen, status.OfArchive(seen, decision, refusals)); err != nil {
 		return 0, err
 	}
-	next := nextPoll(a, seen.Now)
+	next := nextPoll(seen.Object, seen.Now)
 	if decision.AwaitsTrial() && refusals.Write == nil {
 		next = startingPoll
 	}
@@ -162,7 +176,7 @@ func (r *Reconciler) reconcile(ctx context.Context, a *v1alpha1.EtcdArchive) (ti
 
 func (r *Reconciler) observer() observe.Observer {
 	return observe.Observer{
-		Client: r.Client, Live: r.Live, Cache: r.Cache, KnowsBackups: r.knowsBackups, Query: r.Query, Memory: &r.observed,
+		Client: r.Client, Live: r.Live, Cache: r.Cache, KnowsBackups: r.KnowsBackups, Query: r.Query, Memory: &r.observed,
 		Operator: backups.Operator{
 			PodSettings: state.PodSettings{
 				OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,

@@ -34,7 +34,7 @@ const (
 // Reconciler reconciles EtcdBackups.
 type Reconciler struct {
 	Client client.Client
-	// Live reads Pods of archives, which are not cached.
+	// Live reads what is not cached: the Pods of archives, and foreign Jobs.
 	Live client.Reader
 	// Image is the operator's image. EtcdRepository is the default repository of the etcd image. PlatformIDs lets the
 	// platform assign the user IDs of Pods.

@@ -49,6 +49,7 @@ func kubernetes(t *testing.T, objects ...client.Object) client.Client {
 		return c.Create(ctx, o, options...)
 	}
 	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{Create: withUID}).
+		WithIndex(&batchv1.Job{}, metav1.ObjectNameField, func(o client.Object) []string { return []string{o.GetName()} }).
 		WithStatusSubresource(&v1alpha1.EtcdBackup{}, &batchv1.Job{}).Build()
 }
 
@@ -224,14 +225,18 @@ func TestBackup_DeletesJobOfFormerEtcdBackup(t *testing.T) {
 	for name, tt := range map[string]struct {
 		job  *batchv1.Job
 		gone bool
+		says string
 	}{
-		"left without an owner": {job(func(*batchv1.Job) {}), true},
-		"not ours":              {job(func(j *batchv1.Job) { j.Labels = nil }), false},
+		"left without an owner": {job(func(*batchv1.Job) {}), true, "is being deleted"},
+		"not ours":              {job(func(j *batchv1.Job) { j.Labels = nil }), false, "does not belong to this EtcdBackup"},
+		"about to be collected": {job(func(j *batchv1.Job) {
+			j.OwnerReferences = []metav1.OwnerReference{{Kind: "EtcdBackup", UID: "former", Controller: new(true)}}
+		}), false, "is being deleted"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := kubernetes(t, begun(), serving(), tt.job)
-			expect(t, ready(t, c), "False Storing: is being deleted")
+			expect(t, ready(t, c), "False Storing: "+tt.says)
 			err := c.Get(t.Context(), client.ObjectKeyFromObject(tt.job), &batchv1.Job{})
 			if apierrors.IsNotFound(err) != tt.gone {
 				t.Errorf("the Job is gone: %v, want %t", err, tt.gone)

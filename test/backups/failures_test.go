@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/controllers/etcdarchive"
 )
 
 // runs are the Jobs of restore tests and snapshots.
@@ -231,8 +230,7 @@ func TestTimes_LastStoredOnlyOnceUploadsFail(t *testing.T) {
 		if got := w.archive().Status.LastStoredTime; !stored.Equal(got) {
 			t.Errorf("lastStoredTime is %v, want %s", got, stored)
 		}
-		was := w.archives // the operator restarts
-		w.archives = &etcdarchive.Reconciler{Client: w, Live: w, Image: was.Image, Now: was.Now, Query: was.Query, Metrics: was.Metrics}
+		w.startOperator()
 	}
 	w.failure = nil
 	if got := w.archiving().archive().Status.LastStoredTime; got != nil {

@@ -4,12 +4,10 @@ import (
 	"errors"
 	"testing"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -121,7 +119,6 @@ func TestBackup_GivesUp(t *testing.T) {
 	follow(w, advice.Follows(t, reasons.NothingStored.Action), etcdBackup, func(string) {
 		w.failure = nil
 		w.remove(etcdBackup())
-		w.remove(&batchv1.Job{ObjectMeta: named(jobs.BackupJobName("demo"))}) // by the garbage collector
 		w.create(etcdBackup())
 	})
 }

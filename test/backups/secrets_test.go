@@ -5,7 +5,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
@@ -13,12 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 )
-
-// encryptedCopy is a full copy, with the keys that decrypt it.
-type encryptedCopy struct {
-	at   time.Time
-	keys []string
-}
 
 func keySecret(keys string) *corev1.Secret {
 	return &corev1.Secret{ObjectMeta: named("key"), Data: map[string][]byte{"identity": []byte(keys)}}
@@ -36,24 +29,13 @@ func (w *world) setEncryption(on bool) {
 	})
 }
 
-// keyIDs are the keys that the program has. The kubelet keeps the files of a deleted Secret.
-func (w *world) keyIDs() []string {
-	a, s := etcdArchive(), keySecret("first")
-	if w.has(s); !w.has(a) || a.Spec.Encryption == nil {
+// keyIDs are the keys of a program with encryption. The kubelet keeps the files of a deleted Secret.
+func (w *world) keyIDs(encrypted bool) []string {
+	s := keySecret("first")
+	if w.has(s); !encrypted {
 		return nil
 	}
 	return report.KeyIDs(string(s.Data["identity"]))
-}
-
-func (w *world) storeCopy() { w.copies = append(w.copies, encryptedCopy{w.now, w.keyIDs()}) }
-
-func (w *world) locked() (h *report.Hole) {
-	for i, c := range w.copies {
-		if len(c.keys) > 0 && !sets.New(c.keys...).HasAny(w.keyIDs()...) {
-			h = &report.Hole{From: w.copies[0].at, To: c.at, First: 1, Last: 7, Open: i == len(w.copies)-1}
-		}
-	}
-	return h
 }
 
 func encryptedWorld(t *testing.T, schedule string) *world {

@@ -3,6 +3,7 @@ package backups
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,11 +12,11 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	clienttesting "k8s.io/client-go/testing"
@@ -28,6 +29,7 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -51,6 +53,12 @@ type world struct {
 	stored    time.Time
 	// uploaded is the last revision in the store, and received the last that the current archiver Pod has.
 	uploaded, received int64
+	// lineage is what the archiver last wrote to.
+	lineage *lineage
+	stores  map[place]*storage
+	// stopped means that the members are hibernated, and lastRun is when the CronJob last started a Job.
+	stopped bool
+	lastRun time.Time
 }
 
 func named(name string) metav1.ObjectMeta {
@@ -60,6 +68,7 @@ func named(name string) metav1.ObjectMeta {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	w := &world{t: t, now: time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC), surroundings: surroundings{clusterID: 0xbeef}}
+	w.stores = map[place]*storage{}
 	scheme := runtime.NewScheme()
 	w.must(errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
 	name := func(o client.Object) []string { return []string{o.GetName()} }
@@ -68,29 +77,53 @@ func newWorld(t *testing.T) *world {
 		WithStatusSubresource(&v1alpha1.EtcdArchive{}, &v1alpha1.EtcdBackup{}).
 		WithIndex(&appsv1.Deployment{}, metav1.ObjectNameField, name).
 		WithIndex(&batchv1.CronJob{}, metav1.ObjectNameField, name).
-		WithInterceptorFuncs(interceptor.Funcs{Create: w.admit, Patch: apply}).Build()
-	now := func() time.Time { return w.now }
-	w.archives = &etcdarchive.Reconciler{
-		Client: w, Live: w, Image: "quorate:dev", Now: now, Query: w.query,
-		Metrics: etcdarchive.NewMetrics(prometheus.NewRegistry()),
-	}
-	w.backups = &etcdbackup.Reconciler{Client: w, Live: w, Image: "quorate:dev", Now: now}
+		WithIndex(&batchv1.Job{}, metav1.ObjectNameField, name).
+		WithInterceptorFuncs(interceptor.Funcs{Create: w.admit, Patch: w.patch}).Build()
+	w.startOperator()
 	w.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "standard"}}, pvc("standard"), cluster(),
 		etcdArchive())
 	return w
 }
 
-// apply is a server-side apply with a single field manager.
-func apply(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
-	if patch.Type() != types.ApplyPatchType {
-		return c.Patch(ctx, obj, patch, opts...)
+// startOperator starts controllers that remember nothing.
+func (w *world) startOperator() {
+	now, cache := func() time.Time { return w.now }, jobCache{w}
+	w.archives = &etcdarchive.Reconciler{
+		Client: cache, Live: w, Image: "quorate:dev", Now: now, Query: w.query, KnowsBackups: true,
+		Metrics: etcdarchive.NewMetrics(prometheus.NewRegistry()),
 	}
-	present, _ := obj.DeepCopyObject().(client.Object)
-	if c.Get(ctx, client.ObjectKeyFromObject(obj), present) != nil {
-		return c.Create(ctx, obj)
+	w.backups = &etcdbackup.Reconciler{Client: cache, Live: w, Image: "quorate:dev", Now: now}
+}
+
+// jobCache is the operator's client. It has only the Jobs with the label of archives, and may lack new ones.
+type jobCache struct{ *world }
+
+func (c jobCache) lacks(job batchv1.Job) bool {
+	return job.Labels[jobs.LabelArchive] == "" || c.now.Sub(job.CreationTimestamp.Time) < c.cacheLag
+}
+
+func (c jobCache) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+	err := c.Client.Get(ctx, key, obj, opts...)
+	if job, is := obj.(*batchv1.Job); is && err == nil && c.lacks(*job) {
+		return apierrors.NewNotFound(batchv1.Resource("jobs"), key.Name)
 	}
-	obj.SetResourceVersion(present.GetResourceVersion())
-	return c.Update(ctx, obj)
+	return err
+}
+
+func (c jobCache) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	err := c.Client.List(ctx, list, opts...)
+	if all, is := list.(*batchv1.JobList); is {
+		all.Items = slices.DeleteFunc(all.Items, c.lacks)
+	}
+	return err
+}
+
+// patch is the API server's admission of changes.
+func (w *world) patch(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+	if _, is := obj.(*batchv1.CronJob); is && w.cronJobFrozen {
+		return apierrors.NewForbidden(batchv1.Resource("cronjobs"), obj.GetName(), errors.New("changes are frozen"))
+	}
+	return c.Patch(ctx, obj, patch, opts...)
 }
 
 // admit is the API server's admission.
@@ -153,6 +186,18 @@ func (w *world) has(obj client.Object) bool {
 	return w.Get(w.t.Context(), client.ObjectKeyFromObject(obj), obj) == nil
 }
 
+// list returns all objects of some kinds.
+func (w *world) list(kinds ...client.ObjectList) (all []client.Object) {
+	for _, list := range kinds {
+		w.must(w.List(w.t.Context(), list))
+		w.must(meta.EachListItem(list, func(item runtime.Object) error {
+			all = append(all, item.(client.Object))
+			return nil
+		}))
+	}
+	return all
+}
+
 // edit changes an existing object.
 func edit[T client.Object](w *world, obj T, change func(T)) {
 	w.t.Helper()
@@ -188,8 +233,10 @@ func (w *world) reconcile() {
 	request := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: namespace, Name: "demo"}}
 	_, err := w.archives.Reconcile(w.t.Context(), request)
 	w.must(err)
-	_, err = w.backups.Reconcile(w.t.Context(), request)
-	w.must(err)
+	for _, b := range w.list(&v1alpha1.EtcdBackupList{}) {
+		_, err = w.backups.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(b)})
+		w.must(err)
+	}
 }
 
 // archiving runs the world until the archive works.
@@ -239,8 +286,14 @@ type surroundings struct {
 	used, owner int64
 	// needs is how much memory the program needs.
 	needs int64
-	// copies are the full copies that encrypted archives have stored.
-	copies []encryptedCopy
+	// cronJobFrozen is an admission policy that refuses changes of CronJobs.
+	cronJobFrozen bool
+	// cacheLag is how long the operator's cache lacks a new Job.
+	cacheLag time.Duration
+	// noNodes means that no new Pod can be scheduled.
+	noNodes bool
+	// slow means that each attempt of a Job takes two rounds.
+	slow bool
 	// nodeFull means that the archiver's node has no room for another Pod.
 	nodeFull bool
 	// noRetry means that the scheduler does not try a Pod again until it has the label retry.
@@ -255,6 +308,8 @@ type surroundings struct {
 	downReason string
 	// cronStopped means that kube-controller-manager starts no scheduled Job.
 	cronStopped bool
+	// schedulesTests means that it also starts restore tests. Most tests start those themselves.
+	schedulesTests bool
 	// clusterID is the ID of the cluster, and rivals are the other histories in the archive's folder.
 	clusterID    uint64
 	rivals       []report.Rival

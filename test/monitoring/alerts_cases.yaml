@@ -329,6 +329,23 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: failed}
             exp_annotations: {summary: 'Restore tests of EtcdArchive shop/failed are failing or overdue'}
+  - name: 'archives of a hibernated cluster: one was failing when it stopped, and one has yet to start'
+    interval: 1m
+    input_series:
+      - {series: 'quorate_cluster_hibernated{namespace="shop",name="demo"}', values: '0x20 1x40'}
+      - {series: 'quorate_archive_info{namespace="shop",name="failing",cluster="demo",etcd_cluster="demo"}', values: '1x60'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="failing",condition="Archiving",status="False"}', values: '1x60'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="failing",condition="ActionRequired",status="True"}', values: '1x60'}
+      - {series: 'quorate_archive_info{namespace="shop",name="new",cluster="demo",etcd_cluster="demo"}', values: '_x22 1x38'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="new",condition="Archiving",status="False"}', values: '_x22 1x38'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="new",condition="ActionRequired",status="False"}', values: '_x22 1x38'}
+    alert_rule_test:
+      - {eval_time: 50m, alertname: QuorateArchiveNeedsYou, exp_alerts: []}
+      - eval_time: 50m
+        alertname: QuorateArchiveOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: failing}
+            exp_annotations: {summary: 'Backups of EtcdArchive shop/failing are failing or late'}
   - name: 'archives: the collector overwrites cluster, even with the name of a hibernated one'
     interval: 1m
     input_series:

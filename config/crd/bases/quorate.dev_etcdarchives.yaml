@@ -92,8 +92,8 @@ spec:
                   rule: self.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               destination:
                 description: |-
-                  destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The credentials can be changed; the
-                  location is immutable.
+                  destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The endpoint and the credentials can be
+                  changed; the bucket, the prefix and the PVC are immutable.
                 properties:
                   azure:
                     description: azure is an Azure Blob Storage container.
@@ -541,8 +541,8 @@ spec:
                 x-kubernetes-list-type: map
               failures:
                 description: |-
-                  failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes or
-                  spec.snapshots is added or removed.
+                  failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes, the
+                  location changes, or spec.snapshots is added or removed.
                 items:
                   description: ArchiveFailure is a failed run of an archive's CronJob.
                   properties:
@@ -636,6 +636,12 @@ spec:
                 description: lineage identifies the current revision history. Each
                   lineage has its own folder in storage.
                 type: string
+              location:
+                description: |-
+                  location is the storage that this status describes. If spec.destination names another one, earlier results stop
+                  counting, except while the cluster is hibernated.
+                maxLength: 2048
+                type: string
               newestSnapshot:
                 description: newestSnapshot is the latest snapshot that can be restored.
                   It is set only with spec.snapshots.
@@ -720,6 +726,17 @@ spec:
                   set only while the cluster is not Available.
                 format: int64
                 type: integer
+              triedSettings:
+                description: |-
+                  triedSettings is a hash of the storage settings, such as the names of Secrets, with which a snapshot was last
+                  started. New settings are tried at once.
+                maxLength: 64
+                type: string
+              unlistedBackups:
+                description: |-
+                  unlistedBackups is true if an EtcdBackup was created while the archive's CronJob could not be updated. Retention
+                  keeps its copy until that update, even if the EtcdBackup is deleted.
+                type: boolean
               waits:
                 description: waits lists current problems, starting with those that
                   need manual action. ActionRequired summarizes them.
@@ -785,7 +802,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdArchive, schema revision 7
+        title: EtcdArchive, schema revision 8
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

@@ -96,7 +96,7 @@ spec:
             properties:
               conditions:
                 description: conditions are ActionRequired and Ready. Ready means
-                  that the backup can be restored.
+                  that the backup is stored, and its message says where.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -35,7 +35,10 @@ var (
 		Reason: v1alpha1.ReasonNotApplied, Runbook: "archive-late",
 		Action: action("Correct the spec, or revert your last change to it"),
 	})
-	NameTaken   = NotApplied.after(applied).variant("", action("Delete that object, or give the EtcdArchive another name"))
+	NameTaken = NotApplied.after(applied).variant("", action("Delete that object, or give the EtcdArchive another name"))
+	// JobNameTaken is the same for an EtcdBackup.
+	JobNameTaken = NameTaken.variant("",
+		action("Create the EtcdBackup with another name, or delete that Job if you no longer need it"))
 	BadSchedule = row(Cause{
 		Reason: v1alpha1.ReasonBadSchedule, Runbook: "archive-late",
 		Action: action("Correct spec.snapshots.schedule"),

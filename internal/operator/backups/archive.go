@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
@@ -29,6 +30,7 @@ type Operator struct {
 
 // Archive is the observation of an EtcdArchive.
 type Archive struct {
+	// Object is the EtcdArchive. After Assess, its status has no results from another location.
 	Object   *v1alpha1.EtcdArchive
 	Now      time.Time
 	Operator Operator
@@ -58,7 +60,8 @@ type Archive struct {
 	// TrialStart is nil unless this reconcile has tried to create a trial Pod.
 	TrialStart *TrialStart
 
-	// Assess derives the rest.
+	// Assess derives the rest. Location is the storage that all results are of.
+	Location string
 	Progress
 	Schedule Schedule
 }
@@ -124,9 +127,15 @@ func (a *Archive) PendingRun() *reasons.Problem {
 	return nil
 }
 
-// Hibernated reports whether the cluster's spec asks for that.
+// Hibernated reports whether the cluster has stopped serving because its spec asks for that.
 func (a *Archive) Hibernated() bool {
-	return a.Cluster != nil && ptr.Deref(a.Cluster.Spec.Hibernated, false)
+	return a.Cluster != nil && jobs.Hibernates(a.Cluster) && !a.ClusterAvailable()
+}
+
+// StoppedAt is when a hibernated cluster stopped serving; zero if that is unknown.
+func (a *Archive) StoppedAt() time.Time {
+	available := meta.FindStatusCondition(a.Cluster.Status.Conditions, v1alpha1.ConditionAvailable)
+	return ptr.Deref(available, metav1.Condition{}).LastTransitionTime.Time
 }
 
 // ClusterAvailable reports whether the cluster is known to serve.
@@ -135,9 +144,18 @@ func (a *Archive) ClusterAvailable() bool {
 }
 
 // Replacement returns the ID of the cluster if it has replaced the one in the newest backup; empty otherwise.
-func (a *Archive) Replacement(s *v1alpha1.EtcdArchiveStatus) string {
-	if a.Cluster == nil || s.ClusterID == nil || ptr.Equal(s.ClusterID, a.Cluster.Status.ClusterID) {
+func (a *Archive) Replacement(s *v1alpha1.EtcdArchiveStatus) string { return replacement(s, a.Cluster) }
+
+func replacement(s *v1alpha1.EtcdArchiveStatus, c *v1alpha1.EtcdCluster) string {
+	if c == nil || s.ClusterID == nil || ptr.Equal(s.ClusterID, c.Status.ClusterID) {
 		return ""
 	}
-	return ptr.Deref(a.Cluster.Status.ClusterID, "")
+	return ptr.Deref(c.Status.ClusterID, "")
+}
+
+// HasUnlistedBackups reports whether an EtcdBackup has existed that the CronJob was never told about.
+func (a *Archive) HasUnlistedBackups() bool {
+	listed := jobs.KeptBy(a.CronJob)
+	lacksOne := listed != nil && !sets.New(listed.UIDs...).HasAll(a.Kept...)
+	return lacksOne || ptr.Deref(a.Object.Status.UnlistedBackups, false)
 }

@@ -48,8 +48,9 @@ type Backup struct {
 
 // Result is what the attempts have achieved.
 type Result struct {
-	// Made is the stored copy; nil until there is one.
-	Made *report.Made
+	// Made is the stored copy; nil until there is one. Location is where it is, or "" if that is unknown.
+	Made     *report.Made
+	Location string
 	// Late is the copy of an attempt that started after the limit, because no operator ran to prevent it.
 	Late *report.Made
 	// Failed is the error of the last attempt that failed.
@@ -74,7 +75,7 @@ func (b *Backup) Assess() {
 		case b.expired() && made.Time.After(b.startDeadline()) && StartedAfter(pod, b.startDeadline()):
 			b.Late = made
 		default:
-			b.Made = made
+			b.Made, b.Location = made, jobs.LocationOfPod(&pod.Spec)
 		}
 	}
 }
@@ -112,6 +113,19 @@ func (b *Backup) Unreported() bool {
 // FullVolume reports whether the last attempt has failed for lack of space on the destination.
 func (b *Backup) FullVolume() bool { return b.Failed.isFullVolume() }
 
+// AwaitsLineage reports whether the archive has yet to begin the cluster's lineage. If an attempt began one at the same
+// time, the cluster would have two histories.
+func (b *Backup) AwaitsLineage() bool { return b.Archive != nil && !hasLineage(b.Archive, b.Cluster) }
+
+// NameIsTaken reports whether the Job in the way is not that of a previous EtcdBackup, and so stays.
+func (b *Backup) NameIsTaken() bool {
+	if b.Former == nil || Left(b.Former, b.Object.Spec.ArchiveName) {
+		return false
+	}
+	owner := metav1.GetControllerOf(b.Former)
+	return owner == nil || owner.Kind != "EtcdBackup"
+}
+
 // Missing says what a copy needs but does not exist; empty if everything does.
 func (b *Backup) Missing() (reason, message string) {
 	switch a, c := b.Archive, b.Cluster; {
@@ -119,12 +133,13 @@ func (b *Backup) Missing() (reason, message string) {
 		return v1alpha1.ReasonNoArchive, "there is no EtcdArchive " + b.Object.Spec.ArchiveName + " in this namespace"
 	case c == nil || len(c.Status.Endpoints) == 0:
 		return v1alpha1.ReasonNoCluster, fmt.Sprintf("EtcdCluster %s does not exist or has not started", a.Spec.ClusterName)
-	case ptr.Deref(c.Spec.Hibernated, false):
+	case jobs.Hibernates(c):
 		return v1alpha1.ReasonNoCluster, fmt.Sprintf("the EtcdCluster %s is hibernated, so no member can be backed up",
 			c.Name)
-	case a.Status.Lineage == nil: // if both began a lineage at once, the cluster would have two histories
+	case b.AwaitsLineage():
 		ready := ptr.Deref(meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
-		return v1alpha1.ReasonNoArchive, fmt.Sprintf("the EtcdArchive %s has stored nothing yet: %s", a.Name, ready.Message)
+		return v1alpha1.ReasonNoArchive, fmt.Sprintf(
+			"the EtcdArchive %s has stored nothing yet for this cluster and location: %s", a.Name, ready.Message)
 	case b.Operator.OperatorImage == "":
 		return v1alpha1.ReasonNoArchive, "the operator does not know its own image: set its --image flag"
 	}

@@ -27,6 +27,9 @@ type Failure struct {
 
 func (f *Failure) isFullVolume() bool { return f != nil && f.Fault == report.FaultVolumeFull }
 
+// MayBeOfCluster reports whether members that do not serve would explain the failure.
+func (f *Failure) MayBeOfCluster() bool { return !f.Fault.Known() || f.Fault == report.FaultNoEtcd }
+
 // LastFailure returns the Pod's latest failed exit; nil if there is none.
 func LastFailure(pod *corev1.Pod) *Failure {
 	end := podresult.Read(pod)

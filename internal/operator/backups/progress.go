@@ -35,11 +35,13 @@ type Progress struct {
 func (a *Archive) Assess() {
 	a.Progress = Progress{}
 	if a.TakesSnapshots() {
+		a.locate()
 		a.assessSnapshots()
 		a.assessSchedule()
 	} else {
 		a.Archiver = a.currentArchiver()
-		for _, pod := range a.PodsOf(jobs.ComponentArchiveKeeper) {
+		a.locate()
+		for _, pod := range a.attempts() {
 			a.noteAttempt(pod)
 		}
 	}
@@ -72,7 +74,7 @@ func (a *Archive) assessSnapshots() {
 		})
 		a.FailedUpkeep = a.recordedFailure(v1alpha1.ArchiveRunMaintenance)
 	}
-	for _, pod := range a.PodsOf(jobs.ComponentArchiveSnapshot) {
+	for _, pod := range a.attempts() {
 		switch made, _, at := Outcome(pod); {
 		case made == nil:
 			a.noteAttempt(pod)
@@ -115,14 +117,17 @@ type Schedule struct {
 func (a *Archive) assessSchedule() {
 	asked := a.Object.Spec.Snapshots
 	times, err := window.Schedule(asked.Schedule, asked.TimeZone, a.Now)
-	switch {
-	case err != nil:
+	if err != nil {
 		a.Schedule = Schedule{Invalid: err.Error()}
-	case a.Report != nil && !a.Hibernated():
-		due := times.Next(a.Report.Until)
-		a.Schedule = Schedule{Due: due, Every: due.Sub(a.Report.Until)}
-	default:
-		next := times.Next(a.Now)
-		a.Schedule = Schedule{Every: times.Next(next).Sub(next)}
+		return
+	}
+	next := times.Next(a.Now)
+	a.Schedule = Schedule{Every: times.Next(next).Sub(next)}
+	if a.Report == nil {
+		return
+	}
+	a.Schedule.Due = times.Next(a.Report.Until)
+	if !a.Hibernated() {
+		a.Schedule.Every = a.Schedule.Due.Sub(a.Report.Until)
 	}
 }

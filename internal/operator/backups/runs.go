@@ -25,9 +25,9 @@ func (a *Archive) assessRuns() {
 	a.Passed = a.lastPass()
 	a.Failed = Later(a.Failed, a.recordedFailure(a.runType()))
 	known := Later(a.Failed, a.FailedUpkeep)
-	for _, j := range a.Jobs {
+	for _, j := range a.Runs() {
 		explained := known != nil && !known.At.Before(j.CreationTimestamp.Time)
-		failed := j.Component() == a.JobComponent() && j.Is(batchv1.JobFailed) && !j.Succeeded()
+		failed := j.Is(batchv1.JobFailed) && !j.Succeeded()
 		if failed && !explained && !a.Passed.After(j.FailedAt()) {
 			a.noteUnexplained(j)
 		}
@@ -61,14 +61,14 @@ func (a *Archive) unlessPassed(f *Failure) *Failure {
 // lastPass is when a run last passed, in Kubernetes' whole seconds. The report may not have that run's proof yet.
 func (a *Archive) lastPass() time.Time {
 	times := []time.Time{a.LastProof()}
-	for _, pod := range a.PodsOf(a.JobComponent()) {
+	for _, pod := range a.attempts() {
 		if Succeeded(pod) {
 			times = append(times, podresult.State(pod).Terminated.FinishedAt.Time)
 		}
 	}
 	times = append(slices.DeleteFunc(times, a.isFuture), time.Time{}) // a node's clock dates these, but not a Job
-	for _, j := range a.Jobs {
-		if j.Component() == a.JobComponent() && j.Status.CompletionTime != nil {
+	for _, j := range a.Runs() {
+		if j.Status.CompletionTime != nil {
 			times = append(times, j.Status.CompletionTime.Time)
 		}
 	}

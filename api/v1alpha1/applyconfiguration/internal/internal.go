@@ -412,6 +412,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lineage
       type:
         scalar: string
+    - name: location
+      type:
+        scalar: string
     - name: newestSnapshot
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ArchivedState
@@ -433,6 +436,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: storedRevision
       type:
         scalar: numeric
+    - name: triedSettings
+      type:
+        scalar: string
+    - name: unlistedBackups
+      type:
+        scalar: boolean
     - name: waits
       type:
         list:

@@ -17,8 +17,7 @@ import (
 )
 
 const (
-	// keeperTime is the deadline for an archive Job that hangs. The Job's list of named points is then at most that old,
-	// and retention spares new ones for longer.
+	// keeperTime is the deadline for an archive Job that hangs.
 	keeperTime = 12 * time.Hour
 	// firstSnapshotKept is how long the Job of the first snapshot stays. If that has failed, another one follows.
 	firstSnapshotKept = time.Hour
@@ -44,14 +43,11 @@ func RecallJobName(backup string) string { return backup + "-etcd-recall" }
 
 // ArchiveKeeper returns the CronJob that creates and verifies an archive's next full backup, either from the last one
 // plus the log or from a member's snapshot. It restores the data into an etcd of the cluster's version, with the
-// operator's binary alongside. Kept lists the UIDs of the archive's EtcdBackups, or is nil if they are unknown.
+// operator's binary alongside. Kept is nil if the archive's EtcdBackups are unknown.
 func ArchiveKeeper(
-	c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive, kept []string,
+	c *v1alpha1.EtcdCluster, operator state.PodSettings, a *v1alpha1.EtcdArchive, kept *KeptBackups,
 ) *batchv1.CronJob {
-	flags := []string{"--window=" + archiveWindow(a).String()}
-	if kept != nil {
-		flags = append(flags, "--owner="+string(a.UID), "--kept="+strings.Join(kept, ","))
-	}
+	flags := append([]string{"--window=" + archiveWindow(a).String()}, kept.flags(a)...)
 	component, schedule, zone := ComponentArchiveKeeper, restoreTestSchedule(a), (*string)(nil)
 	command := "keep"
 	if s := a.Spec.Snapshots; s != nil {
@@ -87,9 +83,20 @@ func ArchiveKeeper(
 // hibernatedOrWaking reports whether the members are stopped on request, or still starting after that. A resumed
 // CronJob makes up for a missed run at once, and would use up its attempts before they serve.
 func hibernatedOrWaking(c *v1alpha1.EtcdCluster) bool {
+	reason := availableReason(c)
+	return Hibernates(c) || reason == v1alpha1.ReasonHibernated || reason == v1alpha1.ReasonWaking
+}
+
+// Hibernates reports whether the members are stopped on request, or are being stopped. Those of a paused cluster keep
+// serving.
+func Hibernates(c *v1alpha1.EtcdCluster) bool {
+	inEffect := !ptr.Deref(c.Spec.Paused, false) || availableReason(c) == v1alpha1.ReasonHibernated
+	return ptr.Deref(c.Spec.Hibernated, false) && inEffect
+}
+
+func availableReason(c *v1alpha1.EtcdCluster) string {
 	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)
-	return ptr.Deref(c.Spec.Hibernated, false) ||
-		(available != nil && (available.Reason == v1alpha1.ReasonHibernated || available.Reason == v1alpha1.ReasonWaking))
+	return ptr.Deref(available, metav1.Condition{}).Reason
 }
 
 // FirstSnapshot returns a Job like the keeper's that runs immediately.
@@ -109,8 +116,8 @@ func RunNow(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, name string) *batc
 	return job
 }
 
-// ExtraSnapshot returns a Job like the first snapshot's, for after a change of the encryption keys or of the cluster.
-// It has the same name for the same occasion.
+// ExtraSnapshot returns a Job like the first snapshot's, for after a change of the encryption keys, the storage
+// settings or the cluster. It has the same name for the same occasion.
 func ExtraSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, kind, occasion string) *batchv1.Job {
 	return RunNow(a, keeper, a.Name+"-"+kind+"-"+metadata.ShortHash(occasion)[:8])
 }

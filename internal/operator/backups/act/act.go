@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -57,7 +56,7 @@ func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Arc
 	reconciler.Begin(a, seen.Now)
 	var err error
 	if d.CronJob != nil {
-		err = e.apply(ctx, a, d.CronJob)
+		err = e.applyCronJob(ctx, a, d)
 	}
 	refusals.CronJobUnchanged = err != nil
 	if err == nil {
@@ -79,6 +78,15 @@ func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Arc
 	return refusals, nil
 }
 
+// applyCronJob does not suspend the CronJob for a Job that cannot be created, because then no snapshot would be taken.
+func (e Executor) applyCronJob(ctx context.Context, a *v1alpha1.EtcdArchive, d plan.Archive) error {
+	cronJob := d.CronJob.DeepCopy()
+	if d.SuspendForRun && notApplied(e.startRun(ctx, d.Run.DeepCopy(), client.DryRunAll), a) == nil {
+		cronJob.Spec.Suspend = new(true)
+	}
+	return e.apply(ctx, a, cronJob)
+}
+
 // endArchiverAndRun deletes the archiver, and then starts the Job, if the plan has them.
 func (e Executor) endArchiverAndRun(ctx context.Context, d plan.Archive) error {
 	if d.EndArchiver != nil {
@@ -89,11 +97,7 @@ func (e Executor) endArchiverAndRun(ctx context.Context, d plan.Archive) error {
 	if d.Run == nil {
 		return nil
 	}
-	err := e.Client.Get(ctx, client.ObjectKeyFromObject(d.Run), &batchv1.Job{})
-	if apierrors.IsNotFound(err) {
-		return e.startJob(ctx, d.Run)
-	}
-	return err
+	return e.startRun(ctx, d.Run)
 }
 
 // ClearArchive does the part of a plan that follows the status write. A Job is judged by the planned CronJob, so all

@@ -82,8 +82,11 @@ func notApplied(err error, a *v1alpha1.EtcdArchive) *reasons.Problem {
 func (e Executor) findExisting(ctx context.Context, desired client.Object) (client.Object, error) {
 	var cached client.Object = &batchv1.CronJob{}
 	var list client.ObjectList = &batchv1.CronJobList{}
-	if _, is := desired.(*appsv1.Deployment); is {
+	switch desired.(type) {
+	case *appsv1.Deployment:
 		cached, list = &appsv1.Deployment{}, &appsv1.DeploymentList{}
+	case *batchv1.Job:
+		cached, list = &batchv1.Job{}, &batchv1.JobList{}
 	}
 	err := e.Client.Get(ctx, client.ObjectKeyFromObject(desired), cached)
 	if err == nil {
@@ -126,7 +129,7 @@ type foreignError struct {
 func (e *foreignError) Error() string { return e.problem().Text() }
 
 func (e *foreignError) problem() reasons.Problem {
-	kind, name := e.object.GetObjectKind().GroupVersionKind().Kind, e.object.GetName()
+	kind, name := owned.KindOf(e.object), e.object.GetName()
 	why := "does not belong to this EtcdArchive, so the operator leaves it unchanged"
 	if e.owner != nil && e.owner.Kind == "EtcdArchive" {
 		why = "belongs to a previous EtcdArchive, and Kubernetes is about to delete it"

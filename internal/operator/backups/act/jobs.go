@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/plan"
 )
@@ -30,8 +31,22 @@ func (e Executor) ChangeJobs(ctx context.Context, changes plan.Jobs) error {
 	return errors.Join(errs...)
 }
 
-func (e Executor) startJob(ctx context.Context, job *batchv1.Job) error {
-	if err := e.Client.Create(ctx, job); client.IgnoreAlreadyExists(err) != nil {
+// startRun starts a Job of an archive, unless it exists. A Job of that name without the archive's label is foreign.
+func (e Executor) startRun(ctx context.Context, job *batchv1.Job, options ...client.CreateOption) error {
+	switch present, err := e.findExisting(ctx, job); {
+	case err != nil:
+		return err
+	case present == nil:
+		return e.startJob(ctx, job, options...)
+	case present.GetLabels()[jobs.LabelArchive] != job.Labels[jobs.LabelArchive]:
+		return &foreignError{object: job}
+	default:
+		return nil
+	}
+}
+
+func (e Executor) startJob(ctx context.Context, job *batchv1.Job, options ...client.CreateOption) error {
+	if err := e.Client.Create(ctx, job, options...); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("start the Job %s: %w", job.Name, err)
 	}
 	return nil

@@ -54,7 +54,7 @@ func (o Observer) BackupJobs(ctx context.Context, b *v1alpha1.EtcdBackup) ([]bac
 // readAttempts reads the Job and its Pods.
 func (o Observer) readAttempts(ctx context.Context, seen *backups.Backup) error {
 	b := seen.Object
-	job, err := find[batchv1.Job](ctx, o.Client, b.Namespace, seen.JobName())
+	job, err := o.findJob(ctx, b.Namespace, seen.JobName())
 	if job == nil {
 		return err
 	}
@@ -77,6 +77,23 @@ func (o Observer) readAttempts(ctx context.Context, seen *backups.Backup) error 
 	}
 	seen.Assess()
 	return nil
+}
+
+// findJob returns nil if there is no Job of that name. The cache lacks foreign Jobs, and may lack a new one.
+func (o Observer) findJob(ctx context.Context, namespace, name string) (*batchv1.Job, error) {
+	job, err := find[batchv1.Job](ctx, o.Client, namespace, name)
+	if job != nil || err != nil {
+		return job, err
+	}
+	var list batchv1.JobList // the operator may list Jobs, but not get them
+	err = o.Live.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{metav1.ObjectNameField: name})
+	if err != nil {
+		return nil, fmt.Errorf("read Job %s: %w", name, err)
+	}
+	if len(list.Items) == 0 {
+		return nil, nil
+	}
+	return &list.Items[0], nil
 }
 
 // readSource reads the archive with its cluster, its settings and its volume.

@@ -43,8 +43,9 @@ type Memory struct {
 
 // storedUntil is the last progress that an archive has reported.
 type storedUntil struct {
-	archive types.UID
-	time    time.Time
+	archive  types.UID
+	location string
+	time     time.Time
 }
 
 // recallStored returns the progress in the observation, or else the last one. An archiver that starts with wrong
@@ -52,9 +53,9 @@ type storedUntil struct {
 func (m *Memory) recallStored(seen *backups.Archive) time.Time {
 	key := client.ObjectKeyFromObject(seen.Object).String()
 	if r := seen.Report; r != nil && !r.Until.IsZero() {
-		m.stored.Keep(key, storedUntil{seen.Object.UID, r.Until})
+		m.stored.Keep(key, storedUntil{seen.Object.UID, seen.Location, r.Until})
 	}
-	if last := m.stored.Of(key); last.archive == seen.Object.UID {
+	if last := m.stored.Of(key); last.archive == seen.Object.UID && last.location == seen.Location {
 		return last.time
 	}
 	return time.Time{}

@@ -3,6 +3,7 @@ package plan
 
 import (
 	"cmp"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -22,6 +23,10 @@ type Archive struct {
 	// EndArchiver is the Deployment to delete, and Run a Job to start once. Both wait until the CronJob is applied.
 	EndArchiver *appsv1.Deployment
 	Run         *batchv1.Job
+	// SuspendForRun means that the CronJob must be suspended, unless Kubernetes would refuse Run.
+	SuspendForRun bool
+	// TriesSettings reports whether a snapshot was started with today's storage settings.
+	TriesSettings bool
 
 	// Trial is the Pod that tries new settings. StartTrial means that the decision is provisional: create the Pod, put
 	// the answer in the observation, and plan again.
@@ -51,6 +56,9 @@ func ForArchive(seen *backups.Archive) Archive {
 	if d.CronJob != nil && !d.AwaitsTrial() {
 		d.Jobs = clearJobs(seen, d.CronJob)
 	}
+	if d.CronJob != nil && seen.TakesSnapshots() && (seen.Report == nil || seen.Replacement(&seen.Object.Status) != "") {
+		d.beginOneLineage(seen)
+	}
 	d.EndTrials = endedTrials(seen, d.Trial)
 	d.ExplainArchiver, d.ExplainJobs = archiverWithoutPod(seen), jobsWithoutPod(seen)
 	return d
@@ -62,7 +70,7 @@ func (d *Archive) planObjects(seen *backups.Archive) {
 		return
 	}
 	cluster, operator := settings.In(seen.Cluster), seen.Operator.PodSettings
-	d.CronJob = jobs.ArchiveKeeper(cluster, operator, seen.Object, seen.Kept)
+	d.CronJob = jobs.ArchiveKeeper(cluster, operator, seen.Object, keptBackups(seen))
 	settings.Record(d.CronJob)
 	if seen.Volume.AttachesOnce {
 		jobs.RequireBackupNode(&d.CronJob.Spec.JobTemplate.Spec.Template.Spec)
@@ -71,9 +79,24 @@ func (d *Archive) planObjects(seen *backups.Archive) {
 	case seen.Buffer() != nil:
 		// Invariant: the operator does not replace a Pod that may have the only copy of some writes.
 	case seen.TakesSnapshots():
-		d.EndArchiver, d.Run = ownArchiver(seen), cmp.Or(extraSnapshot(seen, d.CronJob), repeatedRun(seen, d.CronJob))
+		d.TriesSettings = triesSettings(seen, d.CronJob)
+		d.EndArchiver, d.Run = ownArchiver(seen), cmp.Or(d.extraSnapshot(seen), repeatedRun(seen, d.CronJob))
 	default:
 		d.Archiver, d.Run = jobs.Archiver(cluster, operator, seen.Object), repeatedRun(seen, d.CronJob)
+	}
+}
+
+// keptBackups dates the list of EtcdBackups. The date changes only if they have, because a new template replaces
+// pending Jobs.
+// Invariant: retention releases no backup that is newer than the list, however long the CronJob cannot be updated.
+func keptBackups(seen *backups.Archive) *jobs.KeptBackups {
+	switch listed := jobs.KeptBy(seen.CronJob); {
+	case seen.Kept == nil:
+		return nil
+	case listed != nil && slices.Equal(listed.UIDs, seen.Kept) && !seen.HasUnlistedBackups():
+		return listed
+	default:
+		return &jobs.KeptBackups{UIDs: seen.Kept, At: seen.Now}
 	}
 }
 

@@ -27,6 +27,8 @@ func ForBackup(seen *backups.Backup) Backup {
 		d.Start = wanted
 	case wanted != nil && seen.Job.Outdated(wanted.Spec.Template), seen.Recall && seen.Unreported():
 		d.Jobs.Delete = []*batchv1.Job{seen.Job.Job}
+	case seen.AwaitsLineage() && !seen.Job.Running() && !seen.Job.Succeeded() && !seen.GaveUp():
+		d.Jobs.Delete = []*batchv1.Job{seen.Job.Job} // it is created again once the archive has begun the lineage
 	default:
 		d.Jobs.EndPods = seen.Job.HeldFailures()
 	}

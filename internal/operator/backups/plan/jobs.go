@@ -1,16 +1,12 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
@@ -32,7 +28,7 @@ func clearJobs(seen *backups.Archive, cronJob *batchv1.CronJob) Jobs {
 		failed := j.Is(batchv1.JobFailed)
 		switch {
 		case j.Running():
-		case j.Component() != seen.JobComponent(), j.HeldOpen(),
+		case j.Component() != seen.JobComponent(), j.HeldOpen(), j.Finished() && !j.Uses(jobs.LocationOf(seen.Object)),
 			failed && seen.Passed.After(j.FailedAt()): // alerts on failed Jobs would go on
 			changes.Delete = append(changes.Delete, j.Job)
 		case j.Outdated(cronJob.Spec.JobTemplate.Spec.Template) && (!failed || metav1.IsControlledBy(j, seen.Object)):
@@ -68,38 +64,4 @@ func repeatedRun(seen *backups.Archive, cronJob *batchv1.CronJob) *batchv1.Job {
 		return nil
 	}
 	return jobs.RepeatRun(seen.Object, cronJob, seen.Interrupted)
-}
-
-// extraSnapshot returns the Job of a snapshot that must not wait for the schedule; nil if none is needed.
-func extraSnapshot(seen *backups.Archive, cronJob *batchv1.CronJob) *batchv1.Job {
-	a := seen.Object
-	switch keys, cluster := keyChange(seen), seen.Replacement(&a.Status); {
-	case *cronJob.Spec.Suspend:
-		return nil
-	case a.Status.NewestSnapshot == nil:
-		return jobs.FirstSnapshot(a, cronJob)
-	case keys != "":
-		return jobs.ExtraSnapshot(a, cronJob, "key", keys)
-	case cluster != "" && seen.ClusterAvailable():
-		return jobs.ExtraSnapshot(a, cronJob, "new", cluster)
-	default:
-		return nil
-	}
-}
-
-// keyChange identifies a change of the keys that calls for a snapshot outside the schedule; "" if there is none. That
-// is when the newest snapshot has lost its key, or when a key was added that may be the one that older ones need.
-func keyChange(seen *backups.Archive) string {
-	a := seen.Object
-	asked := slices.ContainsFunc(a.Status.Waits, func(w v1alpha1.Wait) bool {
-		return w.Reason == reasons.KeyMissing.Reason
-	})
-	switch s := a.Status.NewestSnapshot; {
-	case s != nil && seen.Secrets.LackAll(s.KeyIDs):
-		return fmt.Sprint(seen.Secrets.KeyIDs, s.Time.Unix())
-	case s != nil && asked && !sets.New(s.KeyIDs...).HasAll(seen.Secrets.KeyIDs...):
-		return fmt.Sprint(seen.Secrets.KeyIDs)
-	default:
-		return ""
-	}
 }

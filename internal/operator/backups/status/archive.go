@@ -30,6 +30,7 @@ func OfArchive(seen *backups.Archive, d plan.Archive, refusals backups.Refusals)
 	v, generation := archiveView{seen, d, refusals}, seen.Object.Generation
 	s := *seen.Object.Status.DeepCopy()
 	s.ObservedGeneration = &generation
+	v.setSettings(&s)
 	v.setContents(&s)
 	v.setLastRevisions(&s)
 	var archiving, proven verdict
@@ -37,7 +38,7 @@ func OfArchive(seen *backups.Archive, d plan.Archive, refusals backups.Refusals)
 		archiving, proven = v.snapshotting(), v.provenSnapshot()
 		s.NewestSnapshot = v.newestSnapshot()
 	} else {
-		archiving, proven = v.archiving(s.Gaps), v.proven()
+		archiving, proven = v.archiving(&s), v.proven()
 	}
 	if p := v.restoreRefusal(); p != nil && proven.status != metav1.ConditionFalse {
 		proven = no(*p)
@@ -46,6 +47,9 @@ func OfArchive(seen *backups.Archive, d plan.Archive, refusals backups.Refusals)
 	ready := v.ready(archiving, proven, &s)
 	s.Waits = reasons.Waits(v.Now, v.problems(ready, archiving, proven, s.Gaps), s.Waits)
 	ready.Message = reasons.Join(append([]string{ready.Message}, v.findings()...)...)
+	if v.Moved() { // only now, because an edit alone must not end a failure while the cluster is hibernated
+		proven = v.unproven()
+	}
 	action := reasons.ActionRequired(s.Waits)
 	action.ObservedGeneration = generation
 	for _, c := range []metav1.Condition{
@@ -108,10 +112,11 @@ func (v archiveView) ready(archiving, proven verdict, s *v1alpha1.EtcdArchiveSta
 // refused is why the current spec is not applied; nil if it is.
 func (v archiveView) refused() *reasons.Problem { return cmp.Or(v.refusals.Write, v.plan.Refused) }
 
-// restarting reports whether the archiver's Pod still has an earlier template.
+// restarting reports whether the archiver's Pod still has earlier settings, and there are writes that it affects.
 func (v archiveView) restarting() bool {
 	wanted := v.plan.Archiver
-	return wanted != nil && v.Pod != nil && jobs.HelperSpec(v.Pod) != jobs.HelperSpec(&wanted.Spec.Template)
+	outdated := wanted != nil && v.Pod != nil && jobs.HelperSpec(v.Pod) != jobs.HelperSpec(&wanted.Spec.Template)
+	return (outdated || v.Moved()) && !v.Hibernated()
 }
 
 // waiting is why the Pod that stores backups is not created, or does not run or respond; nil if nothing is wrong.

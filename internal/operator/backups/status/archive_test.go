@@ -36,6 +36,7 @@ type scene struct {
 
 func statusOf(a *v1alpha1.EtcdArchive, s scene) v1alpha1.EtcdArchiveStatus {
 	seen := &backups.Archive{Object: a, Now: now, Cluster: s.cluster, Operator: backups.Operator{DefaultVersion: s.defaultVersion}}
+	seen.Location = jobs.LocationOf(a)
 	seen.Report, seen.Stopped, seen.Waiting = s.report, s.stopped, s.waiting
 	seen.Failed, seen.Secrets.Problem = s.failed, s.secret
 	return OfArchive(seen, plan.Archive{Refused: s.refused}, backups.Refusals{JobPod: s.restoreTestProblem})
@@ -109,8 +110,8 @@ func TestStatusOfAnArchive(t *testing.T) {
 			failing(serving, time.Hour, "current time 2026-01-31T12:00:00Z is after 2026-01-30", true),
 			"False NotStored: current time is after 2026-01-30", "Unknown NotRehearsed",
 		},
-		"the cluster sleeps": {
-			scene{cluster: asleep, report: reported(time.Hour, "no members")}, "True Archived: is hibernated", "Unknown NotRehearsed",
+		"the cluster sleeps, and nothing shows that its last writes are stored": {
+			scene{cluster: asleep, report: reported(time.Hour, "no members")}, "False Starting: may not be backed up", "Unknown NotRehearsed",
 		},
 		"a restore test passed": {
 			scene{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 passed a restore test",

@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
@@ -29,15 +28,15 @@ func (v archiveView) noCluster() verdict {
 
 // archiving says whether new writes reach the store.
 // Invariant: it is not true while an upload fails, nor when nothing has arrived for longer than the archiver may take.
-func (v archiveView) archiving(gaps []v1alpha1.ArchiveGap) verdict {
+func (v archiveView) archiving(s *v1alpha1.EtcdArchiveStatus) verdict {
 	r := v.Report
 	switch {
 	case v.Hibernated():
-		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and nothing is written to it")
+		return v.hibernatedLog(s)
 	case r == nil:
 		return v.notRunning()
 	case !r.Blocked && cmp.Or(r.Clock, v.Now).Sub(r.Until) <= late+jobs.ArchiveInterval(v.Object):
-		return yes(v1alpha1.ReasonArchived, describeGaps(gaps))
+		return yes(v1alpha1.ReasonArchived, describeGaps(s.Gaps))
 	case v.Stopped != nil:
 		return v.notStoring(*v.Stopped, "new writes are not being backed up: ")
 	case r.Until.IsZero() && !r.From.IsZero():
@@ -71,7 +70,7 @@ func (v archiveView) notRunning() verdict {
 
 // notStoring explains a failure to store, which may follow from the state of the cluster.
 func (v archiveView) notStoring(f backups.Failure, clause string) verdict {
-	ofCluster := !f.Fault.Known() || f.Fault == report.FaultNoEtcd
+	ofCluster := f.MayBeOfCluster()
 	switch {
 	case ofCluster && v.Cluster == nil:
 		return v.noCluster()

@@ -50,9 +50,9 @@ func OfBackup(seen *backups.Backup, refusals backups.Refusals) v1alpha1.EtcdBack
 func (v backupView) problem() reasons.Problem {
 	switch reason, missing := v.missing(); {
 	case v.Made != nil:
-		return reasons.Note(v1alpha1.ReasonStored, fmt.Sprintf("revision %d is stored, and passed a restore test with "+
-			"etcd %s. To restore it, set spec.restore.to.backupName: %s in an EtcdCluster", v.Made.Revision, v.Made.Etcd,
-			v.Object.Name))
+		return reasons.Note(v1alpha1.ReasonStored, fmt.Sprintf("revision %d is stored in %s, and passed a restore test "+
+			"with etcd %s. To restore it, set spec.restore.to.backupName: %s in an EtcdCluster", v.Made.Revision,
+			cmp.Or(v.Location, "the archive"), v.Made.Etcd, v.Object.Name))
 	case v.GaveUp():
 		return v.finalFailure()
 	case reason != "":
@@ -96,10 +96,15 @@ func (v backupView) missing() (reason, message string) {
 
 // waiting is why no attempt is running; nil if nothing is wrong.
 func (v backupView) waiting() *reasons.Problem {
-	if v.Former != nil {
+	switch {
+	case v.NameIsTaken():
+		return new(reasons.JobNameTaken.With("the Job " + v.Former.Name + " does not belong to this EtcdBackup, so the " +
+			"operator leaves it unchanged").About(v.Former.Name))
+	case v.Former != nil:
 		return new(reasons.BackupSlow.With("the Job of a previous EtcdBackup with this name is being deleted"))
+	default:
+		return cmp.Or(v.refusals.Write, v.refusals.JobPod, v.Pending)
 	}
-	return cmp.Or(v.refusals.Write, v.refusals.JobPod, v.Pending)
 }
 
 func (v backupView) destination() backups.Destination {

@@ -8,8 +8,20 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
+
+// setSettings records which settings the results are of, and what the CronJob has missed.
+func (v archiveView) setSettings(s *v1alpha1.EtcdArchiveStatus) {
+	s.Location, s.UnlistedBackups = &v.Location, nil
+	if v.TakesSnapshots() && (v.plan.TriesSettings || !v.HasUntriedSettings()) {
+		s.TriedSettings = new(jobs.StorageSettings(v.Object))
+	}
+	if frozen := v.plan.CronJob == nil || v.refusals.CronJobUnchanged; frozen && v.HasUnlistedBackups() {
+		s.UnlistedBackups = new(true)
+	}
+}
 
 // setContents sets what can be restored. The previous values stay until the archiver has listed the store.
 func (v archiveView) setContents(s *v1alpha1.EtcdArchiveStatus) {

@@ -9,9 +9,12 @@ import (
 
 // findings are what users should know, although backups continue.
 func (v archiveView) findings() (all []string) {
+	if v.Moved() && v.Hibernated() {
+		all = append(all, "This describes "+v.Location+". The new endpoint is tried when the cluster wakes up")
+	}
 	r := v.Report
 	if r == nil {
-		return nil
+		return all
 	}
 	if r.DeniesDeletes {
 		all = append(all, "The storage denies deletes, at least of recent objects. Unless that is a lock shorter than "+

@@ -47,6 +47,12 @@ func (v archiveView) proven() verdict {
 	}
 }
 
+// unproven is the verdict while the results are of another location than the spec's.
+func (v archiveView) unproven() verdict {
+	return verdict{metav1.ConditionUnknown, reasons.Note(v1alpha1.ReasonNotRehearsed,
+		"nothing is known yet about "+jobs.LocationOf(v.Object)+": the status still describes "+v.Location)}
+}
+
 // restoreRefusal says why a new cluster with today's manifest could not take the newest backup; nil if it could. The
 // restore test does not show that: it has no quota, and runs the members' release.
 func (v archiveView) restoreRefusal() *reasons.Problem {

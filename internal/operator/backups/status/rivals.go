@@ -22,8 +22,9 @@ func (v archiveView) rivalry() reasons.Problems {
 		return lastRivalry(v.Object, id)
 	}
 	r := v.Report.Rivalry
+	// The report may be older than the Pod that records the annotation.
 	rivals := slices.DeleteFunc(slices.Clone(r.Rivals), func(rival report.Rival) bool {
-		return !rival.Active && slices.Contains(jobs.Superseded(v.Object), rival.Lineage)
+		return !rival.Active && !v.HasUntriedSettings() && slices.Contains(jobs.Superseded(v.Object), rival.Lineage)
 	})
 	// After a restore, the archiver may still report on the previous cluster.
 	if len(rivals) == 0 || metadata.FormatID(r.Cluster) != id {

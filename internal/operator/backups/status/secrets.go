@@ -14,7 +14,7 @@ func (v archiveView) unrestorable() *reasons.Problem {
 	switch r := v.Report; {
 	case v.Secrets.Problem != nil, r == nil:
 		return v.Secrets.Problem
-	case r.NeedsKey(), v.Secrets.LackAll(v.SnapshotKeyIDs):
+	case r.NeedsKey(), v.Secrets.LackAll(v.SnapshotKeyIDs), len(v.SnapshotKeyIDs) > 0 && v.Object.Spec.Encryption == nil:
 		return new(reasons.KeyMissing.With("the newest state is encrypted with a key that is missing, and cannot be " +
 			"restored until the next full copy is stored").Do(backups.AddKey(v.Object)))
 	case r.Unreadable && v.Stopped != nil:

@@ -31,18 +31,14 @@ func (v archiveView) newestSnapshot() *v1alpha1.ArchivedState {
 
 // snapshotting says whether the due snapshots were taken.
 func (v archiveView) snapshotting() verdict {
-	switch r := v.Report; {
+	switch {
 	case v.Schedule.Invalid != "":
 		return no(reasons.Of(v1alpha1.ReasonBadSchedule).With("spec.snapshots is invalid, so the previous settings stay " +
 			"in effect: " + v.Schedule.Invalid))
 	case v.Cluster == nil:
 		return v.noCluster()
-	case v.Hibernated() && r == nil:
-		return no(reasons.Note(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first "+
-			"one is taken when it wakes up"))
 	case v.Hibernated():
-		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and writes after the last snapshot, of "+
-			timeText(r.Until)+", are not backed up. The next snapshot is taken after it wakes up")
+		return v.hibernatedSnapshots()
 	case v.isOverdue():
 		return v.overdue()
 	default:

@@ -13,8 +13,8 @@ import (
 type EtcdArchiveSpecApplyConfiguration struct {
 	// clusterName is the EtcdCluster to back up, in the same namespace. Immutable.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The credentials can be changed; the
-	// location is immutable.
+	// destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The endpoint and the credentials can be
+	// changed; the bucket, the prefix and the PVC are immutable.
 	Destination *ArchiveDestinationApplyConfiguration `json:"destination,omitempty"`
 	// serviceAccountName is the ServiceAccount of the backup Pods. Set it to use workload identity. If unset, the Pods
 	// use the one in the cluster's spec.helperPods, without a token.

@@ -18,6 +18,15 @@ type EtcdArchiveStatusApplyConfiguration struct {
 	Waits []WaitApplyConfiguration `json:"waits,omitempty"`
 	// observedGeneration is the metadata.generation that this status reflects.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+	// location is the storage that this status describes. If spec.destination names another one, earlier results stop
+	// counting, except while the cluster is hibernated.
+	Location *string `json:"location,omitempty"`
+	// triedSettings is a hash of the storage settings, such as the names of Secrets, with which a snapshot was last
+	// started. New settings are tried at once.
+	TriedSettings *string `json:"triedSettings,omitempty"`
+	// unlistedBackups is true if an EtcdBackup was created while the archive's CronJob could not be updated. Retention
+	// keeps its copy until that update, even if the EtcdBackup is deleted.
+	UnlistedBackups *bool `json:"unlistedBackups,omitempty"`
 	// lineage identifies the current revision history. Each lineage has its own folder in storage.
 	Lineage *string `json:"lineage,omitempty"`
 	// clusterID is the status.clusterID of the cluster that the newest backup was taken from. After a restore or a
@@ -34,8 +43,8 @@ type EtcdArchiveStatusApplyConfiguration struct {
 	LastStoredTime *metav1.Time `json:"lastStoredTime,omitempty"`
 	// lastProvenTime is when a restore test last passed.
 	LastProvenTime *metav1.Time `json:"lastProvenTime,omitempty"`
-	// failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes or
-	// spec.snapshots is added or removed.
+	// failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes, the
+	// location changes, or spec.snapshots is added or removed.
 	Failures []ArchiveFailureApplyConfiguration `json:"failures,omitempty"`
 	// otherLineages lists the other revision histories that can be restored, such as the one before a rollback, oldest
 	// first. If there are more than six, it has the three oldest and the three newest.
@@ -83,6 +92,30 @@ func (b *EtcdArchiveStatusApplyConfiguration) WithWaits(values ...*WaitApplyConf
 // If called multiple times, the ObservedGeneration field is set to the value of the last call.
 func (b *EtcdArchiveStatusApplyConfiguration) WithObservedGeneration(value int64) *EtcdArchiveStatusApplyConfiguration {
 	b.ObservedGeneration = &value
+	return b
+}
+
+// WithLocation sets the Location field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Location field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithLocation(value string) *EtcdArchiveStatusApplyConfiguration {
+	b.Location = &value
+	return b
+}
+
+// WithTriedSettings sets the TriedSettings field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TriedSettings field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithTriedSettings(value string) *EtcdArchiveStatusApplyConfiguration {
+	b.TriedSettings = &value
+	return b
+}
+
+// WithUnlistedBackups sets the UnlistedBackups field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UnlistedBackups field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithUnlistedBackups(value bool) *EtcdArchiveStatusApplyConfiguration {
+	b.UnlistedBackups = &value
 	return b
 }
 

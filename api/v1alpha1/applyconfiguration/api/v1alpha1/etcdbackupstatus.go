@@ -13,7 +13,7 @@ import (
 //
 // EtcdBackupStatus describes the stored backup.
 type EtcdBackupStatusApplyConfiguration struct {
-	// conditions are ActionRequired and Ready. Ready means that the backup can be restored.
+	// conditions are ActionRequired and Ready. Ready means that the backup is stored, and its message says where.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the metadata.generation that this status reflects.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`

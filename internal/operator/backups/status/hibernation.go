@@ -1,0 +1,105 @@
+package status
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/operator/backups"
+)
+
+// Without members, no backup Pod can show that it works. So the condition Archiving carries the verdict from when the
+// cluster stopped, which outlasts restarts of the archiver and of the operator.
+
+const asleep = "the cluster is hibernated, and "
+
+func (v archiveView) lastArchiving() metav1.Condition {
+	return ptr.Deref(meta.FindStatusCondition(v.Object.Status.Conditions, v1alpha1.ConditionArchiving), metav1.Condition{})
+}
+
+// hibernatedLog judges a continuous backup.
+func (v archiveView) hibernatedLog(s *v1alpha1.EtcdArchiveStatus) verdict {
+	last, r := v.lastArchiving(), ptr.Deref(v.Report, report.Report{})
+	healthy := s.Lineage != nil && (last.Status == metav1.ConditionTrue || v.hasUploadedBuffer(r))
+	failing := slices.Contains([]string{
+		v1alpha1.ReasonNotStored, v1alpha1.ReasonArchiverNotRunning, reasons.ClusterUnavailable.Reason,
+	}, last.Reason)
+	switch {
+	case r.Received > r.Revision && r.Blocked && r.Fault != report.FaultNoEtcd:
+		return v.leftUnstored(v1alpha1.ReasonNotStored, v.unstoredWrites(s), v.Stopped)
+	case healthy && s.NewestSnapshot != nil: // spec.snapshots was removed since
+		return snapshotKept(s.NewestSnapshot.Time.Time)
+	case healthy:
+		return yes(v1alpha1.ReasonArchived, asleep+"nothing is written to it")
+	case !failing:
+		return no(reasons.Note(v1alpha1.ReasonStarting, v.unstoredWrites(s)+". Backups start when it wakes up"))
+	case v.Stopped != nil && !v.Stopped.MayBeOfCluster():
+		return v.leftUnstored(v1alpha1.ReasonNotStored, v.unstoredWrites(s), v.Stopped)
+	default:
+		return v.leftUnstored(v1alpha1.ReasonNotStored, v.unstoredWrites(s), nil)
+	}
+}
+
+// hasUploadedBuffer reports whether the archiver had followed the cluster until it stopped, and has now stored that.
+func (v archiveView) hasUploadedBuffer(r report.Report) bool {
+	received := v.Object.Status.ReceivedRevision
+	return received != nil && r.Revision >= *received && v.StoppedAt().Sub(r.Until) <= late+jobs.ArchiveInterval(v.Object)
+}
+
+func (v archiveView) unstoredWrites(s *v1alpha1.EtcdArchiveStatus) string {
+	switch until := cmp.Or(v.StoredUntil, ptr.Deref(s.LastStoredTime, metav1.Time{}).Time); {
+	case s.Lineage == nil:
+		return asleep + "this EtcdArchive has stored none of its writes"
+	case until.IsZero():
+		return asleep + "its last writes may not be backed up"
+	default:
+		return asleep + "writes after " + timeText(until) + " may not be backed up"
+	}
+}
+
+// hibernatedSnapshots judges scheduled snapshots. One that the hibernation itself has cut short is no failure.
+func (v archiveView) hibernatedSnapshots() verdict {
+	r, f := v.Report, v.Failed
+	healthy := r != nil && v.lastArchiving().Status == metav1.ConditionTrue
+	failed := f != nil && (!f.MayBeOfCluster() || f.At.Before(v.StoppedAt().Add(-backups.MaxSkew)))
+	switch {
+	case r == nil && failed:
+		return v.leftUnstored(v1alpha1.ReasonNotStored, asleep+"none of its writes are backed up", f)
+	case r == nil:
+		return no(reasons.Note(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first "+
+			"one is taken when it wakes up"))
+	case !healthy && failed:
+		return v.leftUnstored(v1alpha1.ReasonNotStored, afterSnapshot(r.Until), f)
+	case !healthy && v.StoppedAt().After(v.Schedule.Due.Add(patience)):
+		return v.leftUnstored(v1alpha1.ReasonSnapshotMissing, afterSnapshot(r.Until), nil)
+	default:
+		return snapshotKept(r.Until)
+	}
+}
+
+func snapshotKept(at time.Time) verdict {
+	return yes(v1alpha1.ReasonArchived, afterSnapshot(at)+". The next backup is taken after it wakes up")
+}
+
+func afterSnapshot(at time.Time) string {
+	return asleep + "writes after the last snapshot, of " + timeText(at) + ", are not backed up"
+}
+
+// leftUnstored is the verdict on an archive that was failing when its cluster stopped. The failure may be nil.
+func (v archiveView) leftUnstored(reason, what string, f *backups.Failure) verdict {
+	what += ", because backups were failing when it stopped"
+	wake := reasons.WakeToBackUp.With(v.Object.Spec.ClusterName)
+	if f == nil {
+		return no(reasons.Of(reason).With(what).Do(wake))
+	}
+	p := v.Destination().Explain(reason, what+": ", *f)
+	return no(p.Do(p.Advice().And(wake)))
+}

@@ -1,0 +1,99 @@
+package backups
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/test/advice"
+)
+
+// inBothModes runs a test with a continuous backup and with snapshots.
+func inBothModes(t *testing.T, test func(w *world)) {
+	t.Helper()
+	for name, schedule := range map[string]string{"continuous": "", "snapshots": "@hourly"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(newWorld(t).inBucket(schedule))
+		})
+	}
+}
+
+func (w *world) expectMessage(kind, words string) {
+	w.t.Helper()
+	if got := w.condition(kind).Message; !strings.Contains(got, words) {
+		w.t.Errorf("%s says %q, want %q", kind, got, words)
+	}
+}
+
+func TestHibernation_HealthyArchiveStaysReady(t *testing.T) {
+	t.Parallel()
+	inBothModes(t, func(w *world) {
+		const calm = "Ready=True Archiving=True ActionRequired=False"
+		w.archiving().runCronJob() // the hibernation cuts a snapshot short
+		w.hibernate(true)
+		w.stays(3, calm)
+		w.now = w.now.Add(72 * time.Hour)
+		w.startOperator()
+		w.archives.Image = "quorate:next"
+		w.stays(3, calm)
+	})
+}
+
+func TestHibernation_EmptyArchiveIsNotReady(t *testing.T) {
+	t.Parallel()
+	inBothModes(t, func(w *world) {
+		w.hibernate(true)
+		w.stays(20, "Ready=False Archiving=False ActionRequired=False")
+		w.expectMessage(v1alpha1.ConditionReady, "hibernated")
+		w.hibernate(false)
+		w.archiving()
+	})
+}
+
+func TestHibernation_FailingArchiveSaysWhatIsNotStored(t *testing.T) {
+	t.Parallel()
+	inBothModes(t, func(w *world) {
+		w.archiving().failure = store.ErrCredentials
+		stored := w.today().lineages[0].until
+		w.runCronJob()
+		w.run(3)
+		w.hibernate(true)
+		w.run(1)
+		w.failure = nil
+		w.startOperator()
+		w.now = w.now.Add(time.Hour)
+		w.stays(2, "Ready=False Archiving=False")
+		w.expectMessage(v1alpha1.ConditionArchiving, stored.Format(time.RFC3339))
+		follow(w, advice.Follows(w.t, reasons.WakeToBackUp), etcdArchive, func(string) {
+			w.hibernate(false)
+			w.run(1)
+			w.runCronJob() // as the status of a failed restore test asks
+		})
+	})
+}
+
+func TestHibernation_LastUploadDecides(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t).archiving()
+	w.hibernate(true)
+	w.failure, w.uploaded, w.received = errors.New("the storage is restarting"), 7, 9
+	w.stays(2, "Ready=False Archiving=False")
+	w.failure = nil
+	w.stays(2, "Ready=True Archiving=True")
+}
+
+func TestHibernation_PausedClusterKeepsItsSnapshots(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t).inBucket("@hourly").archiving()
+	w.pause(true)
+	w.hibernate(true)
+	w.create(etcdBackup())
+	w.stays(30, "Ready=True")
+	w.expectBackup(v1alpha1.ReasonStored, "s3://backups/shop/demo at "+firstServer)
+	w.expectCopies(3)
+}
