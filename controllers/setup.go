@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -265,7 +266,7 @@ func logFor(mgr ctrl.Manager) func(*reconcile.Request) logr.Logger {
 // clusterOfLabel finds the cluster by label, not by owner: a retained PVC has no owner, and a cluster may be waiting
 // for the deletion of an object that belonged to its predecessor.
 func clusterOfLabel(_ context.Context, obj client.Object) []reconcile.Request {
-	name := obj.GetLabels()[metadata.LabelCluster]
+	name := cmp.Or(obj.GetLabels()[metadata.LabelCluster], obj.GetLabels()[metadata.LabelPlaceholder])
 	if name == "" {
 		return nil
 	}

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -27,24 +29,28 @@ func (w *world) retire(node string) (start func()) {
 	return start
 }
 
-// awaitPendingPod waits for what makes an autoscaler add a node. No action may be required meanwhile.
-func (c *cluster) awaitPendingPod() {
+// placeholders returns the Pods that ask for nodes.
+func (c *cluster) placeholders() []corev1.Pod {
 	c.t.Helper()
-	c.eventually("waiting for a pending Pod", settle, func(ctx context.Context) string {
-		pods, err := c.members.Pods(ctx)
-		if err != nil {
-			return err.Error()
-		}
+	var pods corev1.PodList
+	c.must(json.Unmarshal([]byte(c.kubectl("get", "pods", "-l", metadata.LabelPlaceholder+"=demo", "-o=json")), &pods))
+	return pods.Items
+}
+
+// awaitPlaceholder waits for what makes an autoscaler add a node. No action may be required meanwhile.
+func (c *cluster) awaitPlaceholder() {
+	c.t.Helper()
+	c.eventually("waiting for a pending placeholder", settle, func(context.Context) string {
 		obj := c.get()
 		if slices.ContainsFunc(obj.Status.Waits, reasons.Due) {
 			c.t.Fatalf("action is required, although an autoscaler would help: %s", framework.ShortStatus(obj))
 		}
-		if !slices.ContainsFunc(pods, isLongUnschedulable) {
+		if !slices.ContainsFunc(c.placeholders(), isLongUnschedulable) {
 			return framework.ShortStatus(obj)
 		}
-		c.t.Log(framework.ShortStatus(obj))
 		return ""
 	})
+	c.advises(reasons.AwaitedMember, "asks for a node, but the Pod cannot be scheduled")
 }
 
 func isLongUnschedulable(pod corev1.Pod) bool {
@@ -86,8 +92,9 @@ func TestAutoscaler_SpareStartsForPendingPod(t *testing.T) {
 	}
 	c.awayFromOperator(hung)
 	startHung := c.fail(hung)
-	c.advises(reasons.AwaitedMember, "No existing node could run a new member")
-	c.awaitPendingPod()
+	c.awaitPlaceholder()
+	c.advises(reasons.Of(v1alpha1.ReasonMemberLost), "asks for a node")
+	c.sameMembers(ids) // repair.after is over, but there is no room
 	startSpare()
 	c.onlyReplaced(ids, victim)
 
@@ -95,12 +102,17 @@ func TestAutoscaler_SpareStartsForPendingPod(t *testing.T) {
 	ids = c.ids()
 	c.reports(reasons.RequireSeparateNodes.String()[:40])
 	c.edit(spread)
-	c.awaitPendingPod()
-	c.advises(reasons.AwaitedMember, "needs a new node")
+	c.awaitPlaceholder()
+	if q := c.get().Status.Quorum; *q.Healthy != 3 {
+		t.Errorf("%d members are healthy, want none stopped before the node has come", *q.Healthy)
+	}
 	startHung()
 	c.ready()
 	if on := c.membersByNode(); len(on) != 3 {
 		t.Errorf("the members run on %v, want three nodes", on)
+	}
+	if left := c.placeholders(); len(left) > 0 {
+		t.Errorf("Pod %s is left", left[0].Name)
 	}
 	c.sameMembers(ids)
 	writing.nothingLost()

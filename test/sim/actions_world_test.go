@@ -88,7 +88,7 @@ func volumeActions(w *world) []action {
 // anyPod picks a member's Pod. Mishaps do not apply to the Pods that inspect volumes.
 func anyPod(r *draws, w *world) *corev1.Pod {
 	pods := slices.DeleteFunc(all[*corev1.Pod](w.store), func(p *corev1.Pod) bool {
-		return p.Labels[metadata.ComponentLabel] == metadata.ComponentInspection || isHolder(p)
+		return p.Labels[metadata.ComponentLabel] == metadata.ComponentInspection || isHolder(p) || isPlaceholder(p)
 	})
 	if len(pods) == 0 {
 		return nil

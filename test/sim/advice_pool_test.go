@@ -36,21 +36,66 @@ func TestAdvice_TwoOfFiveAreKept(t *testing.T) {
 	})
 }
 
+func TestAdvice_PlaceholderGetsNoNode(t *testing.T) {
+	for name, fix := range map[string]func(*nodePool, string){
+		"the node returns":                 func(p *nodePool, _ string) { nodeBoots(p) },
+		"the autoscaler's limit is raised": func(p *nodePool, _ string) { p.kube.startAutoscaler(atMinimum) },
+		"the member is replaced anyway": func(p *nodePool, text string) {
+			p.replaceAs(text)
+			if p.wait(3 * time.Minute); slices.ContainsFunc(view[*corev1.Pod](p.store), isPlaceholder) {
+				p.t.Error("the placeholder competes with the new member")
+			}
+			nodeIsAdded(p)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := poolAtRest(t, zonal("aaa"), 3, requireNodes)
+			nodeHangs(p)
+			p.wait(22 * time.Minute)
+			p.shows("-placeholder asks for a node, but the Pod cannot be scheduled")
+			p.follow(advice.Follows(t, reasons.AddNodeForPlaceholder), func(text string) { fix(p, text) })
+		})
+	}
+}
+
+func TestAdvice_ReplacementIsRefused(t *testing.T) {
+	forbidMembers := func(p *nodePool) { p.refusePods(againstRule, "") }
+	for name, row := range map[string]struct {
+		spec  specEdit
+		cause func(*nodePool)
+		named string
+	}{
+		"a quota refuses the placeholder": {requireNodes, inTurn(limitPods, zoneIsDeleted), "limited: pods=3"},
+		"a quota refuses the PVC":         {defaultPlacement, inTurn(limitPVCs, nodeHangs), "limited: persistentvolumeclaims=3"},
+		"a policy refuses the Pod":        {defaultPlacement, inTurn(forbidMembers, nodeHangs), "no such Pods here"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := poolAtRest(t, zonal("abc"), 3, row.spec)
+			p.kube.startAutoscaler(atMinimum)
+			row.cause(p)
+			p.follow(advice.Follows(t, reasons.AllowOrReplace), func(string) {
+				p.shows(row.named)
+				if voters, _ := standing(p.truth().members); voters != 3 {
+					t.Errorf("etcd has %d voters, want the member kept", voters)
+				}
+				p.obstacles.admission, p.admission.refusal = nil, ""
+			})
+		})
+	}
+}
+
 func TestAdvice_SeparationGetsNoNode(t *testing.T) {
 	for name, fix := range map[string]func(*nodePool){
-		"a node is added":     nodeIsAdded,
-		"the rule is removed": func(p *nodePool) { p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate = nil }) },
-		"an autoscaler gets another attempt": func(p *nodePool) {
-			p.kube.startAutoscaler(atMinimum)
-			p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("2026-01-01T01:00:00Z") })
-		},
+		"a node is added":                  nodeIsAdded,
+		"the rule is removed":              func(p *nodePool) { p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate = nil }) },
+		"the autoscaler's limit is raised": func(p *nodePool) { p.kube.startAutoscaler(atMinimum) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
 			p.edit(requireNodes)
 			p.wait(5 * time.Minute)
 			p.shows("needs a new node")
-			p.follow(advice.Follows(t, reasons.AddNodeOrRetry), func(string) { fix(p) })
+			p.follow(advice.Follows(t, reasons.AddNodeToSeparate), func(string) { fix(p) })
 		})
 	}
 }
@@ -89,33 +134,50 @@ func TestSeparation_HeldByEarlierRelease(t *testing.T) {
 		latch.Data["canaries"] = regexp.MustCompile(`"awaitsNode":true,|"members":\[.*?\],`).ReplaceAllString(latch.Data["canaries"], "")
 	})
 	before := p.servingPods()
+	p.kube.startAutoscaler(atMinimum)
 	p.wait(5 * time.Minute)
 	for _, pod := range before {
 		if p.pod(pod.Name).UID != pod.UID {
 			t.Errorf("%s was restarted", pod.Name)
 		}
 	}
-	p.shows("10 minutes to add one")
+	p.follow(advice.Follows(t, reasons.AddNodeOrRetry), func(string) { p.restartAll() })
 }
 
-func TestSeparation_UnrelatedEditsGetNoAttempt(t *testing.T) {
+// 30f3af31 left such a canary pending on purpose, so an upgrade can find one.
+func TestSeparation_CanaryWithoutANodeReturns(t *testing.T) {
+	p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
+	inTurn(nodeIsAdded, newNodeIsFilled)(p)
+	p.edit(requireNodes)
+	p.await("a canary is pending", func() bool {
+		return slices.ContainsFunc(view[*corev1.Pod](p.store), func(pod *corev1.Pod) bool {
+			return pod.Spec.NodeName == "" && len(pod.Status.Conditions) > 0
+		})
+	})
+	p.kube.destroyNode(p.kube.pool.filled)
+	if p.wait(3 * time.Minute); len(p.servingPods()) != 3 {
+		t.Errorf("the canary has not returned:\n%s", describeStatus(p.cluster()))
+	}
+}
+
+func TestSeparation_FullNodeStopsNoVoter(t *testing.T) {
 	p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
 	p.edit(requireNodes)
-	p.wait(15 * time.Minute)
-	p.restart(0)
-	for _, value := range []string{"1", "2"} {
-		p.edit(func(s *v1alpha1.EtcdClusterSpec) {
-			s.PodTemplate.Spec.Tolerations = []corev1.Toleration{{Key: "example.com/other", Value: value}}
-		})
-		p.wait(5 * time.Minute)
-		if serving := len(p.servingPods()); serving != 3 {
-			t.Fatalf("%d members serve after edit %s, want 3", serving, value)
+	p.wait(time.Minute)
+	inTurn(nodeIsAdded, newNodeIsFilled)(p)
+	p.always(func() {
+		if len(p.servingPods()) != 3 {
+			t.Fatalf("a voter was stopped:\n%s", describeStatus(p.cluster()))
 		}
-		p.shows("10 minutes to add one")
-	}
-	p.kube.startAutoscaler(atMinimum)
-	p.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate = nil }, spreadOver(corev1.LabelHostname))
-	p.rest() // another rule gets its own attempt
+	})
+	p.wait(5 * time.Minute)
+}
+
+func TestSeparation_ReplacementWithoutANodeUsesTheProvenTemplate(t *testing.T) {
+	p := poolAtRest(t, zonal("a"), 3, defaultPlacement)
+	p.edit(requireZones)
+	p.wait(time.Minute)
+	p.replace("demo-2")
 }
 
 func TestSeparation_MembersRestartWhileItIsHeld(t *testing.T) {

@@ -42,6 +42,9 @@ func (k *kube) continueDrains() {
 // onlyCopy reports whether an eviction would destroy data, which no user intends: the Pod holds the cluster's only
 // copy, or it holds data and the PDB was deleted, or a majority of the data would be lost with its volume.
 func (k *kube) onlyCopy(pod *corev1.Pod) bool {
+	if isPlaceholder(pod) {
+		return false
+	}
 	if pvcOf(pod) != "" {
 		return k.world.formed != 0 && !k.pvcStays(pod) && !k.world.affordable(pod)
 	}

@@ -12,7 +12,12 @@ func isHolder(pod *corev1.Pod) bool {
 	return pod.Labels[metadata.ComponentLabel] == metadata.ComponentHolder
 }
 
-// runHolder is what a kubelet does with a Pod that holds a volume. One that locks is ready once the copy is complete.
+func isPlaceholder(pod *corev1.Pod) bool {
+	return pod.Labels[metadata.ComponentLabel] == metadata.ComponentPlaceholder
+}
+
+// runHolder is what a kubelet does with a Pod that holds a volume or a node. One that locks is ready once the copy
+// is complete.
 func (k *kube) runHolder(pod *corev1.Pod) {
 	if pod.DeletionTimestamp != nil {
 		k.world.store.drop(refOf(pod))

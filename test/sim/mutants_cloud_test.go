@@ -16,7 +16,9 @@ func cloudMutants() []mutant {
 		in("cloud", "time a zone like a node", "a repair gains something",
 			planDir+"facts/nodes/maintenance.go", "if (ZoneIsDown(c, m) &&", "if (!MUTANT && ZoneIsDown(c, m) &&"),
 		in("cloud", "remove a member without room for another", "a repair gains something",
-			planDir+"facts/health/node_loss.go", "if !c.NoRoom ||", "if MUTANT || !c.NoRoom ||"),
+			planDir+"facts/health/room.go", "case !isWorthKeeping(c, m):", "case MUTANT, !isWorthKeeping(c, m):"),
+		in("separation", "keep a placeholder that is no longer needed", "no placeholder outlives its purpose",
+			planDir+"rules/placeholder/placeholder.go", "if !isWanted &&", "if !MUTANT && !isWanted &&"),
 		in("cloud", "forget the cordon of a deleted node", replacesNone,
 			planDir+"facts/nodes/maintenance.go", "&& m.Volume.NodeDrain.Cordoned)", "&& m.Volume.NodeDrain.Cordoned && !MUTANT)"),
 		in("cloud", "pin a member that has stopped", replacesNone,
@@ -45,22 +47,36 @@ func cloudMutants() []mutant {
 // poolMutants each change a row of the table of outcomes.
 func poolMutants() []mutant {
 	const (
-		gains, returns = "a repair gains something", "a voter that gets no node returns"
-		nodeLoss       = planDir + "facts/health/node_loss.go"
+		gains, apart = "a repair gains something", "no voter is stopped for required separation until all have a node"
+		room         = planDir + "facts/health/room.go"
 	)
 	in := func(outcome, name, breaks, file, old, mutated string) mutant {
 		return mutant{name: name, breaks: breaks, outcome: outcome, edits: []mutation{{file, old, mutated}}}
 	}
 	return []mutant{
-		in("a node is off for 50; required nodes, local disks | none", "give up a local volume without room", gains,
-			nodeLoss, "return !m.Volume.PV.IsZonal() ||", "return (!MUTANT && !m.Volume.PV.IsZonal()) ||"),
-		in("a zone is down for 50; required zones | none", "give up a volume in a required zone", gains,
-			nodeLoss, "(requiresZone && zoneIsAway(c, m))", "(!MUTANT && requiresZone && zoneIsAway(c, m))"),
-		in("separate nodes are required later; on one node | adds only one node", "prove a template that leaves a voter without a node", returns,
-			planDir+"facts/templates/canary.go", "if AnyColocated(c) {", "if AnyColocated(c) && !MUTANT {"),
-		in("separate nodes are required later; on two nodes | none", "leave a canary pending", returns,
-			planDir+"rules/canary/canary.go", "case templates.AnyColocated(c):", "case templates.AnyColocated(c) && !MUTANT:"),
-		in("separate nodes are required later; local disks | none", "stop a voter for a node that cannot help", returns,
-			planDir+"facts/templates/separation.go", "(!m.Volume.PV.NewNodeHelps ||", "((!m.Volume.PV.NewNodeHelps && !MUTANT) ||"),
+		in("a node is off for 50, another from 45; required nodes | none", "give up a volume after a wait without room", gains,
+			room, "cannotStart && !removals", "!MUTANT && cannotStart && !removals"),
+		in("a node is off for 50, and a full one is added at 25; required nodes | none", "take a new node for room", gains,
+			room, "return !c.HoldsRoom(p)", "return !c.HoldsRoom(p) && (c.NoRoom || !MUTANT)"),
+		in("a node is off for 50; default placement, a quota of three PVCs | none", "remove a member without a dry run", gains,
+			planDir+"rules/repair/replace.go", "if l.MayReturn {", "if l.MayReturn && !MUTANT {"),
+		in("a node hangs; default placement, a quota of three Pods | none", "count the dead Pod against its successor", "repairs work under an exact Pod quota",
+			"internal/operator/act/placeholder.go", "answer == dryrun.OverQuota && isPod", "answer == dryrun.OverQuota && isPod && !MUTANT"),
+		in("zone a is down, c from 45; five, required nodes | none", "keep two dead voters of five", "a removal that raises the failure tolerance needs no room",
+			room, "return isDue(m) &&", "return !MUTANT && isDue(m) &&"),
+		in("a node hangs; required nodes, local disks | at its minimum", "ask for a node to give up a local volume", gains,
+			room, "return m.Volume.PV.IsZonal() &&", "return (MUTANT || m.Volume.PV.IsZonal()) &&"),
+		in("a node is off for 50; required nodes, hand-made volumes without a class | at its minimum", "expect a provisioner for a volume without a class", gains,
+			"internal/operator/observe/replacement.go", `|| c.NewVolumeClass() == ""`, `|| !MUTANT && c.NewVolumeClass() == ""`),
+		in("zone a is down until 50, b from 45; five, required zones | at its minimum", "give up a volume in a required zone", gains,
+			room, "return requiresZone(c) && (", "return !MUTANT && requiresZone(c) && ("),
+		in("a node hangs, another member is evicted at 25; five, required nodes | none", "let a placeholder take the room of a voter", "a restarting voter gets its room back",
+			planDir+"rules/placeholder/placeholder.go", "&& !isVoterRestarting(w)", "&& (MUTANT || !isVoterRestarting(w))"),
+		in("zones are required later; in one zone, and members are replaced as advised | at its minimum", "prove a template that leaves a voter without a node", apart,
+			planDir+"facts/templates/canary.go", "if isSeparating(c) {", "if isSeparating(c) && !MUTANT {"),
+		in("separate nodes are required later; local disks | none", "stop a voter that has no node", apart,
+			planDir+"facts/templates/canary.go", "|| AnyColocated(c)", "|| AnyColocated(c) && !MUTANT"),
+		in("zones are required later; in one zone, whose node is tainted from 5 to 20 | none", "let a taint release a held rollout", apart,
+			"internal/cluster/scheduling/separation.go", "if n.Name == name {", "if n.Name == name && !MUTANT {"),
 	}
 }

@@ -99,6 +99,8 @@ func secondFailures() []situation {
 		{"a node is off for 50, another from 45; required nodes", zonal("aaa"), 3, requireNodes,
 			timeline{0: off("node-0"), 45: off("node-1"), 50: on("node-0")}, only(fixedSize)},
 		{"a node returns for 2 of every 20; required nodes", zonal("aaa"), 3, requireNodes, flaps, withAndWithout},
+		{"a node hangs, another member is evicted at 25; five, required nodes", hardware{zones: "aaaaa", zonalDisks: true, full: true}, 5,
+			requireNodes, timeline{0: off("node-0"), 25: func(p *nodePool) { p.kube.evict(p.kube.podsOf("node-1")[0]) }, 50: on("node-0")}, only(fixedSize)},
 		{"zone a is down, c from 45; five, required nodes", zonal("abcab"), 5, requireNodes,
 			timeline{0: zoneFails("a"), 45: zoneFails("c")}, only(fixedSize)},
 	}

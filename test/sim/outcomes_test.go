@@ -120,7 +120,10 @@ func splitCells(line string) []string {
 // releasedOutcomes is the table of the released operator.
 const releasedOutcomes = "30f3af31"
 
-var acceptedCosts = map[string]string{}
+var acceptedCosts = map[string]string{
+	"a node is deleted, its zone is sold out; required nodes, a quota of three Pods | at its minimum": "without a placeholder, " +
+		"a pool that adds a node looks like one that does not",
+}
 
 func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {
 	s := situation{hardware: zonal("abc"), replicas: 3, spec: requireNodes, events: timeline{0: nodeHangs, 28: nodeBoots}}
@@ -161,8 +164,8 @@ func TestOutcomes_ZoneReturnsWithoutTheMembersNode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			events := timeline{0: zoneFails("a"), minute: othersReturn}
 			s := situation{hardware: zonal("abcA"), replicas: 3, spec: requireZones, events: events}
-			if got := s.play(t, atMinimum); got.removed != 1 || got.ready > minute+35 || got.asked != "" {
-				t.Errorf("got %+v, want the member replaced as on any hung node", got)
+			if got := s.play(t, atMinimum); got.ready > minute+35 || got.asked != "" {
+				t.Errorf("got %+v, want a new node as for any hung one", got)
 			}
 		})
 	}
@@ -179,12 +182,13 @@ func TestOutcomes_NoneIsWorseThanReleased(t *testing.T) {
 }
 
 // isWorseThan counts a removal as a cost unless the cluster was whole sooner. It ignores the restarts of a rollout that
-// never finished before.
+// never finished before. Asking for action is no cost where the cluster was never Ready without saying so.
 func (o outcome) isWorseThan(before outcome) bool {
 	finishes := o.ready != neverReady && before.ready == neverReady
 	slower := o.ready > before.ready+1 || (o.short > before.short+1 && !finishes)
 	removesInVain := o.removed > before.removed && o.short >= before.short-1
-	return slower || removesInVain || o.noQuorum > before.noQuorum || (o.asked != "" && before.asked == "")
+	asksInVain := o.asked != "" && before.asked == "" && before.ready != neverReady
+	return slower || removesInVain || o.noQuorum > before.noQuorum || asksInVain
 }
 
 // manualRows are the cases that the manual shows, by the first two cells of their rows.

@@ -22,7 +22,8 @@ const helperTime = 3 * time.Second
 
 func isHelper(pod *corev1.Pod) bool {
 	component := pod.Labels[metadata.ComponentLabel]
-	return component == metadata.ComponentInspection || component == metadata.ComponentSalvage || isHolder(pod)
+	return component == metadata.ComponentInspection || component == metadata.ComponentSalvage || isHolder(pod) ||
+		isPlaceholder(pod)
 }
 
 // pvcsOf returns the names of all PVCs that the Pod mounts.
@@ -49,7 +50,7 @@ func (k *kube) provisionOthers(pod *corev1.Pod, node string) {
 // runHelper is what a kubelet does with a Pod that inspects or salvages a volume: it exits with a report.
 func (k *kube) runHelper(pod *corev1.Pod) {
 	switch {
-	case isHolder(pod):
+	case isHolder(pod), isPlaceholder(pod):
 		k.runHolder(pod)
 		return
 	case isCopier(pod):

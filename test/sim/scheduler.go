@@ -78,12 +78,22 @@ func (k *kube) bestNode(pod *corev1.Pod) string {
 			return node.Name
 		}
 	}
-	other := func(p *corev1.Pod) bool { return p.UID != pod.UID }
+	other := func(p *corev1.Pod) bool { return p.UID != pod.UID && avoids(pod, p) }
 	onNode, inZone := k.countPods(corev1.LabelHostname, other), k.countPods(corev1.LabelTopologyZone, other)
 	return slices.MinFunc(open, func(a, b *corev1.Node) int {
 		return cmp.Or(onNode[a.Name]-onNode[b.Name],
 			inZone[a.Labels[corev1.LabelTopologyZone]]-inZone[b.Labels[corev1.LabelTopologyZone]])
 	}).Name
+}
+
+// avoids reports whether the Pod would rather run apart from the other one. Without spread constraints, it avoids all
+// Pods, which gives the order that stored schedules rely on.
+func avoids(pod, other *corev1.Pod) bool {
+	if len(pod.Spec.TopologySpreadConstraints) == 0 {
+		return true
+	}
+	return slices.ContainsFunc(pod.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution,
+		func(t corev1.WeightedPodAffinityTerm) bool { return isSelected(other, t.PodAffinityTerm.LabelSelector) })
 }
 
 // preferredNodes returns the nodes that the Pod prefers by name.
@@ -169,8 +179,8 @@ func isSelected(pod *corev1.Pod, by *metav1.LabelSelector) bool {
 	return selector.Matches(labels.Set(pod.Labels))
 }
 
-// exceedsSkew follows podtopologyspread with its default policies: tainted and unready nodes count as domains, and those
-// that the Pod's affinity excludes do not. The Pod adds to its domain only if the constraint selects it.
+// exceedsSkew follows podtopologyspread with its default policies: tainted and unready nodes count as domains, and
+// those that the Pod's affinity excludes do not. The Pod adds to its domain only if the constraint selects it.
 func (k *kube) exceedsSkew(pod *corev1.Pod, s corev1.TopologySpreadConstraint, node *corev1.Node) bool {
 	domain, labeled := node.Labels[s.TopologyKey]
 	if !labeled {

@@ -110,3 +110,10 @@ func (w *world) helpSeparation(status string) bool {
 	}
 	return w.store.version != before
 }
+
+// checkNoPlaceholder: a cluster at rest asks for no node.
+func checkNoPlaceholder(w *world) {
+	if slices.ContainsFunc(view[*corev1.Pod](w.store), isPlaceholder) {
+		w.fail("the cluster is at rest, but a placeholder is left")
+	}
+}

@@ -208,6 +208,7 @@ func settle(w *world) {
 		}
 		if quiet++; quiet == rest {
 			checkReads(w)
+			checkNoPlaceholder(w)
 			return
 		}
 	}

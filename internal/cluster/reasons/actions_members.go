@@ -66,6 +66,10 @@ var (
 		"kubectl -n %s logs %s")
 	MakeRoomOrReplace = action("Bring its node back, or add a node or a PersistentVolume for a new member. To replace " +
 		"it anyway, for example so that an autoscaler adds a node, run %s")
+	AddNodeForPlaceholder = action("Bring its node back, or add a node that can run Pod %s. If an autoscaler should " +
+		"have added one, check its limits. To replace the member without room, run %s")
+	AllowOrReplace = action("Bring its node back, or change the quota or policy that refuses the request. To replace " +
+		"the member anyway, run %s")
 	MakeRoomOrShrink = action("Bring its node back, or add a node or a PersistentVolume for a new member. Or replace " +
 		"each member that is down, so that the other %d tolerate one more failure. But if those then lose their quorum, " +
 		"the replaced members cannot restore it. For this member, run %s")
@@ -88,9 +92,11 @@ var (
 		"kubectl quorate replace %s %s -n %s")
 	RequireSeparateNodes = action("An autoscaler would remove those nodes again, so with one, require separate nodes " +
 		"instead: docs/operate/platforms.md#require-separate-nodes")
-	AddNodeOrRetry = action("Add a node that can attach the volume of %s, or remove the rule. To give an autoscaler " +
-		"10 minutes to add one, run kubectl quorate restart %s -n %s")
+	AddNodeToSeparate = action("Add a node that can attach the volume of %s, or remove the rule. If an autoscaler " +
+		"should have added one, check its limits, and that the Pod is allowed")
+	AddNodeOrRetry = action("Add a node that can attach the volume of %s, or remove the rule. To ask an autoscaler " +
+		"for one, run kubectl quorate restart %s -n %s")
 	SeparateMember = action("Check that the nodes have the rule's topologyKey, or remove it until the members are " +
-		"spread. Or, if the previous spec.podTemplate allows a free node, " +
-		"relocate the member: kubectl quorate replace %s %s -n %s")
+		"spread. Or relocate the member to a node that the rule allows, which an autoscaler adds if needed: " +
+		"kubectl quorate replace %s %s -n %s")
 )

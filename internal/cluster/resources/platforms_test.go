@@ -73,6 +73,7 @@ func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 		"an archiver":    jobs.Archiver(observed.Object, observed.PodSettings, a).Spec.Template.Spec,
 		"a restore test": jobs.ArchiveKeeper(observed.Object, observed.PodSettings, a, nil).Spec.JobTemplate.Spec.Template.Spec,
 		"a holder":       jobs.HolderPod(observed, "demo-0-a", "", true).Spec,
+		"a placeholder":  jobs.PlaceholderPod(observed, state.PlaceholderRequest{Member: "demo-0"}).Spec,
 		"a listing":      jobs.ArchiveList(observed.Object, observed.PodSettings, "list", restored.Restore.Archive).Spec,
 		"a reader":       jobs.ArchiveReader(observed.Object, observed.PodSettings, "read", restored.Restore.Archive).Spec,
 		"a relay":        jobs.UserRelay(observed.Object, observed.PodSettings, &v1alpha1.EtcdUser{}, "relay", "etcd").Spec,
@@ -94,6 +95,9 @@ func TestHelperPods_TakeTheUsersSettings(t *testing.T) {
 	for name, pod := range everyPod(spectest.Observed(c)) {
 		for _, container := range append(pod.InitContainers, pod.Containers...) {
 			got := []bool{pod.ServiceAccountName == "backup", cmp.Equal(container.Resources, resources), slices.Contains(container.Env, proxy)}
+			if name == "a placeholder" {
+				got[1] = !got[1] // it must be as large as a member
+			}
 			if slices.Contains(got, name == "a member") {
 				t.Errorf("container %s of %s has the ServiceAccount, resources and variable: %v", container.Name, name, got)
 			}

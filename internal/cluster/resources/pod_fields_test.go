@@ -39,6 +39,8 @@ var (
 	// smallHelpers are those that placeLikeMember does not apply to.
 	smallHelpers = slices.Concat(boundHelpers, pluginHelpers, []string{"an archiver"})
 	allHelpers   = slices.Concat(smallHelpers, []string{"a salvage", "a restore", "a takeover", "a restore test", "a backup"})
+	// placeholder is placed like a member in every respect but its priority.
+	placeholder = []string{"a placeholder"}
 )
 
 // everyPodField must list each field of v1alpha1.PodSpec.
@@ -55,20 +57,22 @@ var everyPodField = map[string]podField{
 		lacking: slices.Concat(boundHelpers, pluginHelpers), whyLacking: "they decide the place of no volume",
 	},
 	"priorityClassName": {
-		value: "high", lacking: smallHelpers,
-		whyLacking: "only a Pod that does the work of a restore or a snapshot is placed like a member",
+		value: "high", lacking: slices.Concat(smallHelpers, placeholder),
+		whyLacking: "only a Pod that does the work of a restore or a snapshot may evict others, as a member does",
 	},
 	"schedulerName": {
 		value: "other", lacking: smallHelpers,
-		whyLacking: "as for priorityClassName",
+		whyLacking: "they are not placed like a member",
 	},
 	"topologySpreadConstraints": {
 		value:   "[{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]",
 		lacking: allHelpers, whyLacking: "it could leave no node for a Pod that runs alongside all members",
 	},
-	"terminationGracePeriodSeconds": {value: "90", lacking: allHelpers, whyLacking: "it is the time for etcd to stop"},
+	"terminationGracePeriodSeconds": {
+		value: "90", lacking: slices.Concat(allHelpers, placeholder), whyLacking: "it is the time for etcd to stop",
+	},
 	"env": {
-		value: "[{name: GOGC, value: '50'}]", lacking: allHelpers, whyLacking: "they take helperPods.env",
+		value: "[{name: GOGC, value: '50'}]", lacking: slices.Concat(allHelpers, placeholder), whyLacking: "they take helperPods.env",
 		whyNotImported: "etcd's variables become options, and others may belong to the source's scripts",
 	},
 	"serviceAccountName": {value: "etcd", whyNotImported: "the source's ServiceAccount is deleted with its chart"},

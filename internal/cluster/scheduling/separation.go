@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // keepsDistance returns a test for whether one more member on a node would keep the rule (kube-scheduler,
@@ -42,36 +43,45 @@ func (r Request) compares(rule corev1.TopologySpreadConstraint, n Node) bool {
 type Voter struct {
 	Node    string
 	Request Request
+	// Zonal means that a new node could attach its volume.
+	Zonal bool
 }
 
-// Move is what a rollout means for a Voter.
-type Move struct {
-	// Blocked means that nodes can attach its volume, but that required separation rules out all of them.
-	Blocked bool
-	// ZoneAllows means that, besides, only the rules about single nodes do so.
-	ZoneAllows bool
-}
-
-// Rollout simulates a rollout, from the last voter to the first. In turn, each stays on its node, moves to another, or
-// is blocked.
-func (nodes Nodes) Rollout(voters []Voter) []Move {
-	placed, moves := Placement{}, make([]Move, len(voters))
+// Rollout simulates a rollout, from the last voter to the first. The result is nil for each that can stay on its node,
+// and for one that no node takes even without the separation, which is not this rollout's problem.
+func (nodes Nodes) Rollout(voters []Voter) []*state.Move {
+	placed, moves := Placement{}, make([]*state.Move, len(voters))
 	for _, v := range voters {
 		placed[v.Node]++
 	}
 	for i, v := range slices.Backward(voters) {
 		placed[v.Node]--
-		switch hosts := nodes.Hosts(v.Request, placed); {
-		case slices.Contains(hosts, v.Node), len(nodes.Hosts(v.Request.keeping(noRule), nil)) == 0:
+		r, opened := v.Request, nodes.withOpen(v.Node)
+		switch hosts := nodes.Hosts(r, placed); {
+		case slices.Contains(hosts, v.Node), len(opened.Hosts(r.keeping(noRule), nil)) == 0:
 			placed[v.Node]++
 		case len(hosts) > 0:
 			placed[hosts[0]]++
+			moves[i] = &state.Move{Nodes: r.Volume}
 		default:
-			inZone := nodes.Hosts(v.Request.keeping(member.SeparatesZones), placed)
-			moves[i] = Move{Blocked: true, ZoneAllows: len(inZone) > 0}
+			moves[i] = &state.Move{
+				Nodes: r.Volume, Blocked: true, NodeClosed: slices.Contains(opened.Hosts(r, placed), v.Node),
+				NewNodeHelps: v.Zonal && len(opened.Hosts(r.keeping(member.SeparatesZones), placed)) > 0,
+			}
 		}
 	}
 	return moves
+}
+
+// withOpen returns the nodes as if this one took Pods. A cordon or a taint passes, and must not hide what a rule means.
+func (nodes Nodes) withOpen(name string) Nodes {
+	opened := slices.Clone(nodes)
+	for i, n := range opened {
+		if n.Name == name {
+			opened[i].State = state.Node{Ready: true}
+		}
+	}
+	return opened
 }
 
 func noRule(corev1.TopologySpreadConstraint) bool { return false }

@@ -50,6 +50,15 @@ type Cluster struct {
 	NoRoom bool
 	// NoSpareVolume reports whether, besides, the PersistentVolumes are hand-made and none is known to be free.
 	NoSpareVolume bool
+	// RoomOnlyForSpec reports whether a new member could be scheduled with the spec, but not with the proven template.
+	RoomOnlyForSpec bool
+	// Shortages are by the ID of the voter.
+	Shortages map[uint64]Shortage
+	// Placeholders are the Pods that ask for nodes. PlaceholderRefusal is why the last one could not be created.
+	Placeholders       []Placeholder
+	PlaceholderRefusal string
+	// ReplacementDryRun is nil unless a provisional decision has asked for it.
+	ReplacementDryRun *DryRun
 	// Spare is a node that could run a member and has none. It is only looked up when there is a CrowdedNode.
 	Spare string
 	// Movable are the members on the CrowdedNode whose volumes can be attached to Spare.

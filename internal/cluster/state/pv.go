@@ -1,6 +1,10 @@
 package state
 
-import "slices"
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+)
 
 // PV is the PersistentVolume that a PVC is bound to.
 type PV struct {
@@ -21,12 +25,25 @@ type PV struct {
 	// Excluded reports whether there are Hosts, but spec.podTemplate (NodeSelector, required node affinity) allows none of
 	// them. A new Pod could not be scheduled.
 	Excluded bool
-	// Colocated reports whether an unproven template allows some Hosts, but its anti-affinity or spread constraints rule
-	// them out because of the other members. A new Pod could not be scheduled.
-	Colocated bool
-	// NewNodeHelps reports whether one more node that can attach a Colocated volume would satisfy those rules.
-	NewNodeHelps bool
+	// Move is nil unless an unproven template has new rules to keep members apart, and the member could not restart with
+	// it on its node.
+	Move *Move
 }
+
+// Move is where a member would go in a rollout that keeps members apart.
+type Move struct {
+	// Nodes selects those that can attach its volume; nil if all can.
+	Nodes *corev1.NodeSelector
+	// Blocked reports whether none of the existing nodes is known to take it.
+	Blocked bool
+	// NewNodeHelps reports whether, besides, one more node that can attach its volume would satisfy the rules.
+	NewNodeHelps bool
+	// NodeClosed reports whether, besides, it could stay if its node took Pods.
+	NodeClosed bool
+}
+
+// MustMove reports whether it is known to have a Move.
+func (d *PV) MustMove() bool { return d != nil && d.Move != nil }
 
 // IsZonal reports whether it is known to be Zonal.
 func (d *PV) IsZonal() bool { return d != nil && d.Zonal }

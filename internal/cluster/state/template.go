@@ -21,11 +21,9 @@ type Canaries struct {
 	Rescued bool `json:"rescued,omitempty"`
 	// InOutage means that the spec was edited while the cluster did not serve, and that it has not served since.
 	InOutage bool `json:"inOutage,omitempty"`
-	// AwaitsNode means that the spec needed a new node when it was edited, and gets an attempt. An earlier release that
-	// held such a rollout did not record this, so upgrading the operator stops no member.
+	// AwaitsNode means that the spec requires separation, and may ask for nodes. An earlier release that held such a
+	// rollout did not record this, so upgrading the operator stops no member.
 	AwaitsNode bool `json:"awaitsNode,omitempty"`
-	// NoNodeFor is a hash of the required separation for which a canary got no node. It outlasts edits of the spec.
-	NoNodeFor string `json:"noNodeFor,omitempty"`
 	// Since is when the spec or the canaries last changed.
 	Since time.Time `json:"since"`
 	// Failure is why a canary last returned to the proven template; nil if none has.

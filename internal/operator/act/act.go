@@ -125,8 +125,16 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Ste
 // Decide plans the next step. If that step depends on the connections between followers or on a dry run, it adds them
 // to the observation and plans again. Only a decision from here may be executed.
 func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
-	c.KeptInServices = e.memoryOf(c).keptInServices
+	mem := e.memoryOf(c)
+	c.KeptInServices, c.PlaceholderRefusal = mem.keptInServices, mem.placeholderRefusal
 	d := plan.Next(c)
+	if !d.HasEnsure(steps.CreatePlaceholder{}) {
+		mem.placeholderRefusal = ""
+	}
+	if d.NeedsReplacementDryRun != nil {
+		c.ReplacementDryRun = e.dryRunReplacement(ctx, c, d.NeedsReplacementDryRun)
+		d = plan.Next(c)
+	}
 	switch {
 	case d.NeedsLinks:
 		e.Observer.AddLinks(ctx, c)

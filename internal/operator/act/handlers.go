@@ -49,7 +49,10 @@ var handlers = []handler{
 	on[steps.ResizePod](resizePod),
 	onExecutor[steps.ResizeVolumes]((*Executor).resizeVolumes),
 
-	// What those Pods and PVCs record.
+	// Pods that ask for a node. DeleteHelper deletes them.
+	onExecutor[steps.CreatePlaceholder]((*Executor).createPlaceholder),
+
+	// What the members' Pods and PVCs record.
 	on[steps.Seal](seal),
 	on[steps.Adopt](setPodOwner),
 	on[steps.MarkVoter](markVoter),

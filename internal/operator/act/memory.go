@@ -20,6 +20,8 @@ type clusterMemory struct {
 	services error
 	// keptInServices is state.Cluster.KeptInServices.
 	keptInServices types.UID
+	// placeholderRefusal is state.Cluster.PlaceholderRefusal, for as long as a placeholder is missing.
+	placeholderRefusal string
 }
 
 // Reconciler returns what keeps the cluster's objects as desired.

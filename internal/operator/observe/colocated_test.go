@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -39,6 +41,8 @@ func TestFindColocated(t *testing.T) {
 		"volumes that can follow":                     {spec: anti("demo"), members: "aaa", nodes: "abc", movable: true},
 		"room for only one to move":                   {spec: anti("demo"), members: "aaa", nodes: "ab", movable: true, want: []int{1}},
 		"the third node is too small":                 {spec: anti("demo"), members: "aaa", nodes: "abc", movable: true, small: "c", want: []int{1}},
+		"the only node of a zone is tainted":          {spec: anti("demo"), members: "aaa", nodes: "a", tainted: "a", want: []int{0, 1, 2}},
+		"a member could not return to its node":       {spec: anti("demo"), members: "abc", nodes: "abc", tainted: "b", want: []int{1}},
 		"a rule about other Pods":                     {spec: anti("other"), members: "aaa", nodes: "abc"},
 		"no edit":                                     {spec: anti("demo"), members: "aaa", nodes: "abc", proven: true},
 		"all are relocated anyway":                    {spec: anti("demo") + "\nnodeSelector: {zone: b}", members: "aaa", nodes: "abc"},
@@ -87,11 +91,12 @@ func TestFindColocated(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, m := range c.Members {
-				if got := m.Volume.PV.Colocated; got != slices.Contains(tc.want, m.Slot) {
-					t.Errorf("%s: colocated is %t, want that only for the slots %v", m.Name, got, tc.want)
+				move := ptr.Deref(m.Volume.PV.Move, state.Move{})
+				if move.Blocked != slices.Contains(tc.want, m.Slot) {
+					t.Errorf("%s: colocated is %t, want that only for the slots %v", m.Name, move.Blocked, tc.want)
 				}
-				if pv := m.Volume.PV; pv.NewNodeHelps != (pv.Colocated && tc.newNodeHelps) {
-					t.Errorf("%s: a new node helps is %t", m.Name, pv.NewNodeHelps)
+				if move.NewNodeHelps != (move.Blocked && tc.newNodeHelps) {
+					t.Errorf("%s: a new node helps is %t", m.Name, move.NewNodeHelps)
 				}
 			}
 		})

@@ -31,6 +31,7 @@ type clusterMemory struct {
 	helmReleases       helmReleases
 	oversizedMetrics   []types.UID // of Pods
 	hashes             hashing.Scheduler
+	shortages          shortages
 
 	leaderChecks, symptoms votersChecks
 

@@ -83,6 +83,9 @@ func nodesOf(c *state.Cluster) []string {
 	if r := c.ActiveReseed(); r != nil && r.SeedPod != nil {
 		names = append(names, r.SeedPod.Node)
 	}
+	for _, p := range c.Placeholders {
+		names = append(names, p.Node)
+	}
 	if c.Holder != nil {
 		names = append(names, c.Holder.Node)
 	}

@@ -58,7 +58,7 @@ func (o *Observer) readObjects(ctx context.Context, reader client.Reader, c *sta
 	for i := range pvcs.Items {
 		addVolume(c, &pvcs.Items[i], &found)
 	}
-	if err := readLatch(ctx, reader, c); err != nil {
+	if err := errors.Join(readLatch(ctx, reader, c), readPlaceholders(ctx, reader, c)); err != nil {
 		return found, err
 	}
 	if err := readRecoveries(ctx, reader, c, in); err != nil {

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,22 +16,38 @@ import (
 // readReplacementRoom finds out whether a new member could be scheduled, while a voter lacks its node. It cannot see
 // other applications' Pods, so it may find room where there is none.
 func (o *Observer) readReplacementRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if !c.Etcd.Listed || !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-		return m.Health == state.Unhealthy && m.NodeName() != "" && !c.Nodes[m.NodeName()].Ready
-	}) {
-		return nil
+	if c.Etcd.Listed && slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lacksNode(c, m) }) {
+		if err := o.findRoom(ctx, reader, c); err != nil {
+			return err
+		}
+	}
+	mem := o.memoryOf(c)
+	mem.shortages = mem.shortages.record(c)
+	return nil
+}
+
+func lacksNode(c *state.Cluster, m state.Member) bool {
+	return m.Health == state.Unhealthy && m.NodeName() != "" && !c.Nodes[m.NodeName()].Ready
+}
+
+// findRoom tries the templates in the order in which a new member gets them.
+func (o *Observer) findRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	if member.Unproven(c) {
+		proven := member.AsProven(c)
+		room, err := o.hasRoom(ctx, reader, proven)
+		if c.NodesListed = proven.NodesListed; room || err != nil {
+			return err
+		}
 	}
 	room, err := o.hasRoom(ctx, reader, c)
-	if err == nil && !room && member.Unproven(c) {
-		room, err = o.hasRoom(ctx, reader, member.AsProven(c))
-	}
-	c.NoRoom = !room
+	c.NoRoom, c.RoomOnlyForSpec = !room, room && member.Unproven(c)
 	if err != nil || room {
 		return err
 	}
 	supply, err := o.readSupply(ctx, reader, c, c.NewVolumeClass())
 	size := member.StorageSize(c.Object)
-	c.NoSpareVolume = err != nil || (supply.Static && supply.CountFitting(size.Value()) == 0)
+	handMade := supply.Static || c.NewVolumeClass() == "" // no provisioner binds a PVC without a class
+	c.NoSpareVolume = err != nil || (handMade && supply.CountFitting(size.Value()) == 0)
 	if apierrors.IsForbidden(err) {
 		return nil
 	}
@@ -61,4 +78,46 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 	}
 	size := member.StorageSize(c.Object)
 	return !supply.Static || supply.CountFitting(size.Value(), names...) > 0, err
+}
+
+// relapseTime is how long it is remembered that only a lack of room kept a voter from being replaced.
+const relapseTime = time.Hour
+
+// shortage is a voter's lack of both its node and room for a replacement.
+type shortage struct {
+	state.Shortage
+
+	// began is when it was first seen, and overdue when it was last seen to outlast spec.repair.after.
+	began, overdue time.Time
+}
+
+// shortages are by the ID of the voter.
+type shortages map[uint64]shortage
+
+// record sets c.Shortages, and returns those that still matter.
+func (last shortages) record(c *state.Cluster) shortages {
+	kept := shortages{}
+	for _, m := range c.Voters() {
+		s := last[m.ID]
+		recent := c.Now.Sub(s.overdue) < relapseTime
+		switch {
+		case m.Health == state.Healthy:
+			s.Shortage = state.Shortage{}
+		case !c.NoRoom || !lacksNode(c, m):
+		case !s.Seen:
+			s.Shortage, s.began = state.Shortage{Seen: true, Relapse: recent}, c.Now
+		case c.Now.Sub(s.began) >= member.RepairAfter(c.Object):
+			s.overdue = c.Now
+		}
+		if s.Seen || recent {
+			kept[m.ID] = s
+		}
+		if s.Seen {
+			if c.Shortages == nil {
+				c.Shortages = map[uint64]state.Shortage{}
+			}
+			c.Shortages[m.ID] = s.Shortage
+		}
+	}
+	return kept
 }

@@ -2,7 +2,7 @@ package observe
 
 import (
 	"context"
-	"reflect"
+	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -14,8 +14,7 @@ import (
 // findColocated finds the voters that could not restart with an unproven template, because it has new rules to keep
 // members apart.
 func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	rules := member.Separation(c.Object)
-	if len(rules) == 0 || !member.Unproven(c) || reflect.DeepEqual(rules, member.Separation(member.AsProven(c).Object)) {
+	if !member.HasUnprovenSeparation(c) {
 		return nil
 	}
 	nodes, err := o.listNodes(ctx, reader, c)
@@ -23,19 +22,20 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		return err
 	}
 	var voters []scheduling.Voter
-	var disks []*state.PV
-	for _, m := range c.Voters() {
-		if m.Volume == nil || m.Volume.PV == nil {
-			continue
-		}
+	members := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || m.Volume.PV == nil })
+	for _, m := range members {
 		request, err := requestOf(ctx, reader, c, m)
 		if err != nil {
 			return err
 		}
-		voters, disks = append(voters, scheduling.Voter{Node: m.NodeName(), Request: request}), append(disks, m.Volume.PV)
+		voters = append(voters, scheduling.Voter{Node: m.NodeName(), Request: request, Zonal: m.Volume.PV.Zonal})
 	}
 	for i, move := range nodes.Rollout(voters) {
-		disks[i].Colocated, disks[i].NewNodeHelps = move.Blocked, move.ZoneAllows && disks[i].Zonal
+		// The node that has come for a placeholder may be full.
+		if p := c.PlaceholderOf(members[i].Name); move != nil && !move.Blocked && p != nil && !c.HoldsRoom(p) {
+			move.Blocked, move.NewNodeHelps = true, true
+		}
+		members[i].Volume.PV.Move = move
 	}
 	return nil
 }

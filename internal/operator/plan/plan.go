@@ -29,6 +29,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/rules/hibernation"
 	"github.com/quorate/quorate/internal/operator/plan/rules/leader"
 	"github.com/quorate/quorate/internal/operator/plan/rules/objects"
+	"github.com/quorate/quorate/internal/operator/plan/rules/placeholder"
 	"github.com/quorate/quorate/internal/operator/plan/rules/placement"
 	"github.com/quorate/quorate/internal/operator/plan/rules/recovery"
 	"github.com/quorate/quorate/internal/operator/plan/rules/repair"
@@ -199,6 +200,7 @@ var rules = []entry{
 	always(takeover.ReportOverdueRollBack),
 	always(planner.JoinBackground), // a download never delays a repair
 	always(objects.ApplyPDB),       // protects more voters if a rule is about to stop or promote a member
+	always(placeholder.Reconcile),  // withdraws its Pods if a rule is about to stop a voter
 	always(objects.FinishDrains),
 	always(objects.ApplyAliasEndpoints),
 	always(certificates.WatchExpiry),

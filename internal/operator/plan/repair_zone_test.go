@@ -21,6 +21,14 @@ func downFor(d time.Duration) *statetest.Builder {
 
 func withoutRoom(c *state.Cluster) { c.NoRoom = true }
 
+func inThreeZones(s *v1alpha1.EtcdClusterSpec) {
+	s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{
+		{TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule},
+	}}}
+}
+
+func onHungNode(m *state.Member) { m.Pod.Node, m.Pod.Terminating = "node-1", true }
+
 func TestRepair_RemovalMustGainSomething(t *testing.T) {
 	neighbor := func(readyFor time.Duration) func(*state.Cluster) {
 		return func(c *state.Cluster) {
@@ -30,12 +38,6 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 	kept := func() *statetest.Builder { return downFor(time.Hour).With(withoutRoom) }
 	tainted := lastNode(state.Node{OutOfService: true, NotReadySince: statetest.Now.Add(-time.Hour)})
 	local := func(m *state.Member) { m.Volume.PV.Zonal = false }
-	zones := func(s *v1alpha1.EtcdClusterSpec) {
-		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{
-			{TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule},
-		}}}
-	}
-	hung := func(m *state.Member) { m.Pod.Node, m.Pod.Terminating = "node-1", true }
 	full := func(c *state.Cluster) {
 		c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0", ID: c.Members[0].ID}}
 	}
@@ -46,28 +48,35 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 		cluster *statetest.Builder
 		removed bool
 	}{
-		"one node of a zone gets 5 minutes":   {downFor(5 * time.Minute).With(neighbor(time.Hour)), true},
-		"so does the only node of a zone":     {downFor(5 * time.Minute), true},
-		"a whole zone gets 29 minutes":        {downFor(29 * time.Minute).With(neighbor(0)), false},
-		"but not 30":                          {downFor(30 * time.Minute).With(neighbor(0)), true},
-		"or a request":                        {downFor(2 * time.Minute).With(neighbor(0)).With(requested), true},
-		"the zone's first node is just back":  {downFor(time.Hour).With(neighbor(4 * time.Minute)), false},
-		"the zone is back without this node":  {downFor(time.Hour).With(neighbor(5 * time.Minute)), true},
-		"no room gets 29 minutes":             {downFor(29 * time.Minute).With(withoutRoom), false},
-		"then an autoscaler gets a Pod":       {downFor(30*time.Minute).With(withoutRoom).Member(1, hung).Spec(zones), true},
-		"unless it has one for that zone":     {kept().Spec(zones), false},
-		"a required zone is down":             {kept().Member(1, hung).With(neighbor(0)).Spec(zones), false},
-		"and its node is tainted":             {kept().Member(1, hung).With(neighbor(0)).With(tainted).Spec(zones), false},
-		"no room, and no hand-made volume":    {kept().With(func(c *state.Cluster) { c.NoSpareVolume = true }), false},
-		"another zone is allowed":             {kept().With(neighbor(0)), true},
-		"no room, and a local volume":         {kept().Member(1, local), false},
-		"no room, and the zone has no nodes":  {evictedFor(time.Hour).With(withoutRoom).Spec(zones), false},
-		"a zonal volume outlives its node":    {kept().With(tainted).Spec(zones), false},
-		"a local volume was given up":         {kept().With(tainted).Member(1, local), true},
-		"no room, but writes fail":            {kept().With(full), true},
-		"a whole zone, but writes fail":       {downFor(5 * time.Minute).With(neighbor(0)).With(full), true},
-		"no room, but a request":              {kept().With(requested), true},
-		"no room, and the volume was deleted": {kept().Member(1, func(m *state.Member) { m.Volume.PV.Gone = true }), true},
+		"one node of a zone gets 5 minutes":    {downFor(5 * time.Minute).With(neighbor(time.Hour)), true},
+		"so does the only node of a zone":      {downFor(5 * time.Minute), true},
+		"a whole zone gets 29 minutes":         {downFor(29 * time.Minute).With(neighbor(0)), false},
+		"but not 30":                           {downFor(30 * time.Minute).With(neighbor(0)), true},
+		"or a request":                         {downFor(2 * time.Minute).With(neighbor(0)).With(requested), true},
+		"the zone's first node is just back":   {downFor(time.Hour).With(neighbor(4 * time.Minute)), false},
+		"the zone is back without this node":   {downFor(time.Hour).With(neighbor(5 * time.Minute)), true},
+		"no room keeps it":                     {kept(), false},
+		"so does a pending placeholder":        {kept().With(placeholderOn("")), false},
+		"also if a node seems to have room":    {downFor(time.Hour).With(placeholderOn("")), false},
+		"or seems to after a shortage":         {downFor(time.Hour).With(afterShortage), false},
+		"unless no placeholder is allowed":     {downFor(time.Hour).With(afterShortage).With(refusesPlaceholder), true},
+		"a refusal is no room":                 {kept().With(refusesPlaceholder), false},
+		"the placeholder has a node":           {kept().With(placeholderOn("node-0")), true},
+		"but that node is down":                {kept().With(placeholderOn("node-1")), false},
+		"the new member would be refused":      {downFor(time.Hour).With(refusesReplacement), false},
+		"which does not keep a deleted volume": {downFor(time.Hour).With(refusesReplacement).Member(1, func(m *state.Member) { m.Volume.PV.Gone = true }), true},
+		"a required zone is down":              {kept().Member(1, onHungNode).With(neighbor(0)).Spec(inThreeZones), false},
+		"and its node is tainted":              {kept().Member(1, onHungNode).With(neighbor(0)).With(tainted).Spec(inThreeZones), false},
+		"no room, and no hand-made volume":     {kept().With(func(c *state.Cluster) { c.NoSpareVolume = true }), false},
+		"another zone has room":                {kept().With(neighbor(0)).With(placeholderOn("node-0")), true},
+		"no room, and a local volume":          {kept().Member(1, local), false},
+		"no room, and the zone has no nodes":   {evictedFor(time.Hour).With(withoutRoom).Spec(inThreeZones), false},
+		"a zonal volume outlives its node":     {kept().With(tainted).Spec(inThreeZones), false},
+		"a local volume was given up":          {kept().With(tainted).Member(1, local), true},
+		"no room, but writes fail":             {kept().With(full), true},
+		"a whole zone, but writes fail":        {downFor(5 * time.Minute).With(neighbor(0)).With(full), true},
+		"no room, but a request":               {kept().With(requested), true},
+		"no room, and the volume was deleted":  {kept().Member(1, func(m *state.Member) { m.Volume.PV.Gone = true }), true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step := plan.Next(row.cluster.Build()).Step

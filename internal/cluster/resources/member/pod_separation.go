@@ -2,6 +2,7 @@ package member
 
 import (
 	"math"
+	"reflect"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -23,6 +24,12 @@ func Separation(c *v1alpha1.EtcdCluster) []corev1.TopologySpreadConstraint {
 	}})
 }
 
+// HasUnprovenSeparation reports whether the spec requires separation, and the proven template has none or another.
+func HasUnprovenSeparation(c *state.Cluster) bool {
+	rules := Separation(c.Object)
+	return len(rules) > 0 && Unproven(c) && !reflect.DeepEqual(rules, Separation(AsProven(c).Object))
+}
+
 // SeparatesZones reports whether a rule is about groups of nodes, so that one more node need not satisfy it.
 func SeparatesZones(rule corev1.TopologySpreadConstraint) bool {
 	return rule.TopologyKey != corev1.LabelHostname
@@ -32,17 +39,26 @@ func SeparatesZones(rule corev1.TopologySpreadConstraint) bool {
 func separation(pod *corev1.Pod) []corev1.TopologySpreadConstraint {
 	rules := slices.Clone(pod.Spec.TopologySpreadConstraints)
 	for _, t := range pod.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
-		here := len(t.Namespaces)+t.NamespaceSelector.Size() == 0 || slices.Contains(t.Namespaces, pod.Namespace)
-		if here && len(t.MismatchLabelKeys) == 0 {
+		if appliesToMembers(t, pod.Namespace) {
 			rules = append(rules, corev1.TopologySpreadConstraint{
 				TopologyKey: t.TopologyKey, LabelSelector: t.LabelSelector, MaxSkew: 1, MinDomains: new(int32(math.MaxInt32)),
 			})
 		}
 	}
 	return slices.DeleteFunc(rules, func(rule corev1.TopologySpreadConstraint) bool {
-		selector, err := metav1.LabelSelectorAsSelector(rule.LabelSelector)
-		return err != nil || !selector.Matches(labels.Set(pod.Labels)) || rule.WhenUnsatisfiable == corev1.ScheduleAnyway
+		return !selects(rule.LabelSelector, pod.Labels) || rule.WhenUnsatisfiable == corev1.ScheduleAnyway
 	})
+}
+
+// appliesToMembers reports whether the term is about the members if its selector matches them.
+func appliesToMembers(t corev1.PodAffinityTerm, namespace string) bool {
+	here := len(t.Namespaces)+t.NamespaceSelector.Size() == 0 || slices.Contains(t.Namespaces, namespace)
+	return here && len(t.MismatchLabelKeys) == 0
+}
+
+func selects(s *metav1.LabelSelector, podLabels labels.Set) bool {
+	selector, err := metav1.LabelSelectorAsSelector(s)
+	return err == nil && selector.Matches(podLabels)
 }
 
 // exemptHelpers keeps those rules from counting helper Pods, which inherit the user's labels. Otherwise the members

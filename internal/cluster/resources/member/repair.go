@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	defaultRepairAfter = 5 * time.Minute
+	// DefaultRepairAfter is the default of spec.repair.after.
+	DefaultRepairAfter = 5 * time.Minute
 	// maintenanceTime allows a node to be drained, reimaged or replaced, and to boot.
 	maintenanceTime = 30 * time.Minute
 	// defaultHeartbeat is etcd's own (server/embed/config.go, DefaultConfig.TickMs).
@@ -23,7 +24,7 @@ func RepairAfter(c *v1alpha1.EtcdCluster) time.Duration {
 	if r := c.Spec.Repair; r != nil && r.After != nil {
 		return r.After.Duration
 	}
-	return defaultRepairAfter
+	return DefaultRepairAfter
 }
 
 // RepairAfterMaintenance is RepairAfter for a member whose node was cordoned, whose zone is down, or whose replacement

@@ -33,6 +33,8 @@ const (
 	LabelMemberService = "quorate.dev/member-service"
 	// LabelHelper is "true" on the Pods that inherit the members' labels without being members.
 	LabelHelper = "quorate.dev/helper"
+	// LabelPlaceholder holds the name of the EtcdCluster on a placeholder Pod; see PlaceholderSelector.
+	LabelPlaceholder = "quorate.dev/placeholder"
 
 	NameLabel = "app.kubernetes.io/name"
 	// InstanceLabel is never set on objects that hold data or keys. When Argo CD tracks by this label, it treats an
@@ -70,6 +72,8 @@ const (
 	ComponentRecovery   = "recovery"
 	// ComponentHolder marks the Pod that keeps a new volume attached until its member runs.
 	ComponentHolder = "volume-holder"
+	// ComponentPlaceholder marks a Pod that asks for a node before a member is given up or stopped.
+	ComponentPlaceholder = "placeholder"
 	// ComponentSource marks Secrets that provide certificates.
 	ComponentSource = "certificate-source"
 	// ComponentRootUser marks the Secret with the root password.
@@ -150,6 +154,8 @@ const (
 	AnnotationResizeRefused = "quorate.dev/resize-refused"
 	// AnnotationImageRefused is the image that a Pod cannot get in place because of admission, but a new Pod can.
 	AnnotationImageRefused = "quorate.dev/image-refused"
+	// AnnotationPlaceholderSpec is a hash of the spec with which a placeholder Pod was created.
+	AnnotationPlaceholderSpec = "quorate.dev/placeholder-spec"
 	// AnnotationIgnoredValues, on an EtcdCluster, is the cluster chart's warning about values that have no effect.
 	AnnotationIgnoredValues = "quorate.dev/ignored-values"
 	// AnnotationInherited lists the keys that an object inherited from spec.InheritedMetadata; see Inherit.
@@ -174,6 +180,12 @@ func Selector(cluster string) labels.Set {
 // VoterSelector selects the member Pods of a cluster that count as voters.
 func VoterSelector(cluster string) labels.Set {
 	return labels.Set{LabelCluster: cluster, ComponentLabel: ComponentMember, LabelRole: RoleVoter}
+}
+
+// PlaceholderSelector selects the placeholder Pods of a cluster. Their LabelCluster is empty: the cache holds only
+// objects that have it, and after a rollback 30f3af31 would take a Pod with the cluster's name for a foreign member.
+func PlaceholderSelector(cluster string) labels.Set {
+	return labels.Set{LabelCluster: "", LabelPlaceholder: cluster}
 }
 
 // NoPodSelector selects no Pod. A Service without any selector would keep its last endpoints.

@@ -39,7 +39,8 @@ func TestLatch_TemplateFormat(t *testing.T) {
 	}
 
 	stored.Data["canaries"] = `{"spec":"1f","awaitsNode":true,"noNodeFor":"2e","since":"2026-01-01T00:00:00Z"}`
-	if l, err := ParseLatch(stored); err != nil || l.Canaries.NoNodeFor != "2e" || !cmp.Equal(stored.Data, Latch(c, l).Data) {
+	if l, err := ParseLatch(stored); err != nil || !l.Canaries.AwaitsNode ||
+		Latch(c, l).Data["canaries"] != `{"spec":"1f","awaitsNode":true,"since":"2026-01-01T00:00:00Z"}` {
 		t.Errorf("an attempt to get a node gives %+v and %v", l.Canaries, err)
 	}
 

@@ -46,6 +46,9 @@ type Signals struct {
 	// NeedsDryRun means that the decision is provisional: it assumes that Kubernetes accepts these writes, and has to be
 	// made again with Source.Rejected.
 	NeedsDryRun *DryRun
+	// NeedsReplacementDryRun means that the decision is provisional: it assumes that Kubernetes accepts one of these new
+	// members, and has to be made again with Cluster.ReplacementDryRun.
+	NeedsReplacementDryRun []steps.Launch
 	// AwaitsEtcd means that the operator is waiting for something that etcd does by itself, and that no event signals.
 	AwaitsEtcd bool
 }
@@ -67,6 +70,9 @@ func (d Decision) Proposes(step steps.Step) bool {
 	same := func(s steps.Step) bool { return reflect.DeepEqual(s, step) }
 	return same(d.Step) || slices.ContainsFunc(d.Ensures, same)
 }
+
+// HasEnsure reports whether the decision has an ensure of the same type as s.
+func (d Decision) HasEnsure(s steps.Step) bool { return slices.ContainsFunc(d.Ensures, sameType(s)) }
 
 // StartsMember reports whether the member gets its Pod now.
 func (d Decision) StartsMember(m state.Member) bool {

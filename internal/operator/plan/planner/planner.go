@@ -156,7 +156,7 @@ func (w *Planner) ReplaceEnsure(s steps.Step) {
 }
 
 // HasEnsure reports whether the decision has an ensure of the same type as s.
-func (w *Planner) HasEnsure(s steps.Step) bool { return slices.ContainsFunc(w.d.Ensures, sameType(s)) }
+func (w *Planner) HasEnsure(s steps.Step) bool { return w.d.HasEnsure(s) }
 
 func sameType(s steps.Step) func(steps.Step) bool {
 	return func(other steps.Step) bool { return reflect.TypeOf(other) == reflect.TypeOf(s) }

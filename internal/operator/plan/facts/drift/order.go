@@ -33,8 +33,8 @@ func NextToChange(c *state.Cluster) (next state.Member, changing []state.Member)
 }
 
 // CompareRestartOrder orders members for a change: unhealthy ones first, then those that would reject a restarted peer
-// or cannot be dialed, then slow ones whose clients fail, then those that must be replaced, then the canary, then those
-// that need a new node, so that no other restarts in vain, then from the highest slot down, with the leader last.
+// or cannot be dialed, then slow ones whose clients fail, then those that must be replaced, then the canary, then
+// from the highest slot down, with the leader last.
 func CompareRestartOrder(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(state.OneIf(a.Health == state.Healthy), state.OneIf(b.Health == state.Healthy)),
@@ -43,7 +43,6 @@ func CompareRestartOrder(c *state.Cluster, a, b state.Member) int {
 		cmp.Compare(state.OneIf(!traffic.StrandsClients(a)), state.OneIf(!traffic.StrandsClients(b))),
 		cmp.Compare(repairNeed(c, b).Treatment, repairNeed(c, a).Treatment),
 		cmp.Compare(state.OneIf(templates.TryingSpec(c, b)), state.OneIf(templates.TryingSpec(c, a))),
-		cmp.Compare(state.OneIf(templates.IsColocated(c, b)), state.OneIf(templates.IsColocated(c, a))),
 		CompareLeaderLast(c, a, b),
 	)
 }

@@ -30,7 +30,9 @@ type Loss struct {
 	Why string
 	// CountsAt is when it counts; zero at once.
 	CountsAt time.Time
-	// Kept means that the member is not replaced, because its volume may return and no replacement could run soon.
+	// MayReturn means that only its node is missing, so that its volume is worth keeping.
+	MayReturn bool
+	// Kept means that, besides, it is not replaced, because its replacement could not start.
 	Kept bool
 	// certain means that it is a loss whether the member's process runs or not.
 	certain bool
@@ -51,6 +53,8 @@ func (l Loss) WhyUncertain(c *state.Cluster, m state.Member) string {
 	case l.unconfirmed && m.Peer == state.PeerUnknown:
 		return "it may still be running, and the leader cannot confirm that it is down" +
 			strings.TrimSuffix(": "+state.Truncate(c.Etcd.PeersErr, state.MaxQuoted), ": ")
+	case l.Kept && c.ReplacementDryRun.Refuses():
+		return "its volume may return"
 	case l.Kept:
 		return "its volume may return, and a new member could not be scheduled on any node"
 	default:
@@ -81,7 +85,7 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 		return Loss{Why: "its data was restored to a different PersistentVolume and may be an older copy", certain: true}
 	}
 	var l Loss
-	kinds := []func(*state.Cluster, state.Member) Loss{LossOfStorage, lossByMissingNode, lossByDeadNode, lossByCrashes}
+	kinds := []func(*state.Cluster, state.Member) Loss{LossOfStorage, lossByNode, lossByCrashes}
 	for _, find := range kinds {
 		if l = find(c, m); l.Why != "" {
 			break

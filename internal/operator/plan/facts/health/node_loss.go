@@ -9,6 +9,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 )
 
+// findNodeLoss is lossByNode without regard to the replacement.
+func findNodeLoss(c *state.Cluster, m state.Member) Loss {
+	if l := lossByMissingNode(c, m); l.Why != "" {
+		return l
+	}
+	return lossByDeadNode(c, m)
+}
+
 // lossByMissingNode is the loss of a member whose volume cannot be attached to any existing node. A zonal volume may
 // still get one, but an autoscaler only adds a node for a pending Pod.
 func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
@@ -20,7 +28,7 @@ func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
 	case p == nil || p.Node != "":
 		return Loss{} // a new Pod is created first, once the old one is deleted
 	default:
-		return Loss{Why: m.Volume.WhyAtRisk(), CountsAt: awaitedSince(c, m).Add(nodePatience(c, m)), Kept: isKept(c, m)}
+		return Loss{Why: m.Volume.WhyAtRisk(), CountsAt: awaitedSince(c, m).Add(nodePatience(c, m))}
 	}
 }
 
@@ -40,14 +48,7 @@ func lossByDeadNode(c *state.Cluster, m state.Member) Loss {
 	if !exists || n.Ready || n.NotReadySince.IsZero() || m.Probe.Answered {
 		return Loss{}
 	}
-	since := n.NotReadySince
-	if reliable := nodes.ReadinessReliableSince(c, n.Zone); !n.OutOfService && reliable.After(since) {
-		since = reliable
-	}
-	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
-		since = m.Pod.AwaitedSince() // time spent hibernated does not count
-	}
-	l := Loss{CountsAt: since.Add(nodePatience(c, m)), unconfirmed: !n.OutOfService, Kept: isKept(c, m)}
+	l := Loss{CountsAt: deadNodeDeadline(c, m, n), unconfirmed: !n.OutOfService}
 	switch {
 	case c.Ephemeral():
 		l.Why = "its data is on node " + name + ", which is not ready"
@@ -63,52 +64,34 @@ func lossByDeadNode(c *state.Cluster, m state.Member) Loss {
 	return l
 }
 
-// nodePatience is how long a member may lack its node.
+// deadNodeDeadline is when the wait for the member's node ends.
+func deadNodeDeadline(c *state.Cluster, m state.Member, n state.Node) time.Time {
+	since, patience := n.NotReadySince, nodePatience(c, m)
+	if n.OutOfService {
+		return since.Add(patience)
+	}
+	if m.Pod != nil && m.Pod.Node == "" && m.Pod.AwaitedSince().After(since) {
+		since = m.Pod.AwaitedSince() // time spent hibernated does not count
+	}
+	reliable, again := nodes.ReadinessReliableSince(c, n.Zone), patience
+	if p := c.PlaceholderOf(m.Name); p != nil && reliable.After(p.Created) {
+		again = min(patience, member.DefaultRepairAfter) // a node that came for it looks like the first of a zone's return
+	}
+	deadlines := []time.Time{since.Add(patience), reliable.Add(again)}
+	return slices.MaxFunc(deadlines, time.Time.Compare)
+}
+
+// nodePatience is how long a member may lack its node. Without room, it is long enough for a slow reboot, unless that
+// has only just happened.
 func nodePatience(c *state.Cluster, m state.Member) time.Duration {
-	if ReplacedWithoutRoom(c, m) {
+	if AwaitsRoom(c, m) && !c.Shortages[m.ID].Relapse {
 		return member.RepairAfterMaintenance(c.Object)
 	}
 	return nodes.Patience(c, m)
 }
 
-// ReplacedWithoutRoom reports whether a member that lacks its node is replaced in the end, although no existing node
-// could run the new member. An autoscaler adds a node only for a pending Pod.
-func ReplacedWithoutRoom(c *state.Cluster, m state.Member) bool {
-	return lacksRoom(c, m) && !isKept(c, m)
-}
-
-// lacksRoom reports whether a voter's volume may return, and no existing node could run its replacement. An alarm can
-// only be cleared without it. An out-of-service taint gives up a local volume, but not a zonal one.
-func lacksRoom(c *state.Cluster, m state.Member) bool {
-	v := m.Volume
-	if !c.NoRoom || v == nil || v.Retired {
-		return false
-	}
-	mayReturn := !c.Nodes[m.NodeName()].OutOfService || v.PV.IsZonal()
-	wanted := m.Started && !m.Learner && c.VoterCount() <= c.Replicas()
-	return mayReturn && wanted && len(c.Etcd.Alarms) == 0
-}
-
-// isKept reports whether the wait for room has no end. With manual repair, a longer wait would only delay the report.
-// Invariant: no local volume that may return is given up for a replacement that cannot start, and no volume for a
-// replacement that a new node would not help, because it lacks a volume or needs the same absent zone.
-func isKept(c *state.Cluster, m state.Member) bool {
-	if !lacksRoom(c, m) {
-		return false
-	}
-	requiresZone := slices.ContainsFunc(member.Separation(c.Object), member.SeparatesZones)
-	return !m.Volume.PV.IsZonal() || c.NoSpareVolume || (requiresZone && zoneIsAway(c, m)) || !IsReplaceable(c, m)
-}
-
-// zoneIsAway reports whether the member's zone seems unable to provide a node: it is down, or the member's own Pod
-// would take any node there, and so has asked an autoscaler already.
-func zoneIsAway(c *state.Cluster, m state.Member) bool {
-	takesAnyNode := nodes.StopConfirmed(m) || c.Nodes[m.NodeName()].OutOfService || m.Volume.PV.NoNode()
-	return nodes.ZoneOutageLasts(c, m) || takesAnyNode
-}
-
 // NodeGrace is how long after its creation the pending Pod of a voter needs no administrator, because its node is in
-// maintenance or it is going to be replaced without room. It is 0 for any other member.
+// maintenance or a node is going to be asked for. It is 0 for any other member.
 func NodeGrace(c *state.Cluster, m state.Member) time.Duration {
 	if m.Learner || m.Pod == nil || m.Pod.Node != "" {
 		return 0
@@ -117,7 +100,9 @@ func NodeGrace(c *state.Cluster, m state.Member) time.Duration {
 	switch {
 	case nodes.InMaintenance(c, m):
 		grace = nodes.Patience(c, m)
-	case !ReplacedWithoutRoom(c, m):
+	case c.PlaceholderOf(m.Name) != nil: // the wait does not become overdue because the node has come
+		grace = member.RepairAfterMaintenance(c.Object) + time.Minute
+	case !AwaitsRoom(c, m):
 		return 0
 	}
 	if !l.CountsAt.IsZero() { // it is replaced then, which gets a minute to show progress

@@ -16,7 +16,7 @@ import (
 // template to go back to.
 func ProvenBy(c *state.Cluster, m state.Member) string {
 	d := Difference(c, m, c.Version())
-	if AnyColocated(c) {
+	if isSeparating(c) {
 		d.Recreate = []string{"podTemplate.spec"}
 	}
 	return member.Prove(c.Latch.Template, member.SpecTemplate(c), d, volumes.ClassMismatch(c, m.Volume) == "")
@@ -82,7 +82,7 @@ func RolloutHeld(c *state.Cluster) bool {
 	}
 	at, retried := RolloutRetryAt(c.Latch.Canaries)
 	backsOff := len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at)
-	return !retried || backsOff || UrgentWork(c) != "" || ColocatedVoter(c) != nil
+	return !retried || backsOff || UrgentWork(c) != "" || AnyColocated(c)
 }
 
 // RolloutTarget returns the cluster with the spec that a rollout brings the member to. A held rollout does not take

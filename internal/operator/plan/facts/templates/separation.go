@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
@@ -12,37 +13,64 @@ import (
 // that can attach its volume allows that.
 func IsColocated(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
-	if v == nil || v.PV == nil || !v.PV.Colocated {
+	if v == nil || !v.PV.MustMove() || !v.PV.Move.Blocked {
 		return false
 	}
 	needsNewPod := len(member.Compare(c.Latch.Template, member.SpecTemplate(c)).Recreate) > 0
 	return needsNewPod && volumes.ClassMismatch(c, v) == ""
 }
 
-// AnyColocated reports whether IsColocated is true of any voter.
-func AnyColocated(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return IsColocated(c, m) })
-}
-
-// ColocatedVoter returns a colocated voter that holds the rollout; nil if there is none. The voter is not relocated
+// AnyColocated reports whether IsColocated is true of any voter, which holds the rollout. The voter is not relocated
 // automatically, because that could only finish with a node or zone to spare for the extra member.
 //
-// If a new node would help, the spec gets one attempt first, because an autoscaler adds a node only for a pending Pod.
-// Invariant: no voter is stopped for a node that cannot help, or that did not come before.
+// Invariant: no voter is stopped for required separation until all have a node.
+func AnyColocated(c *state.Cluster) bool { return ColocatedVoter(c) != nil }
+
+// ColocatedVoter returns a colocated voter, if possible one that no new node helps; nil if there is none.
 func ColocatedVoter(c *state.Cluster) *state.Member {
-	hasAttempt := c.Latch.Canaries.AwaitsNode && c.Latch.Canaries.Failures == 0 && c.VoterCount() >= 3
+	var found *state.Member
 	for i, m := range c.Members {
-		if IsColocated(c, m) && (!m.Volume.PV.NewNodeHelps || !hasAttempt) {
-			return &c.Members[i]
+		if IsColocated(c, m) && (found == nil || (found.Volume.PV.Move.NewNodeHelps && !m.Volume.PV.Move.NewNodeHelps)) {
+			found = &c.Members[i]
 		}
 	}
-	return nil
+	return found
+}
+
+// isSeparating reports whether new rules may still leave a voter without a node. That is open during a relocation,
+// because the extra member fills a node or a zone that it is going to leave.
+func isSeparating(c *state.Cluster) bool {
+	isExtra := func(m state.Member) bool { return m.Volume != nil && health.InSurgeSlot(c, m) }
+	return AnyColocated(c) || (slices.ContainsFunc(c.Members, isExtra) && member.HasUnprovenSeparation(c))
+}
+
+// AsksForNodes reports whether the rollout lacks only new nodes, so that the voters that must move get placeholders.
+func AsksForNodes(c *state.Cluster) bool {
+	m := ColocatedVoter(c)
+	if m == nil || !m.Volume.PV.Move.NewNodeHelps || !c.Latch.Canaries.AwaitsNode {
+		return false
+	}
+	_, retried := RolloutRetryAt(c.Latch.Canaries)
+	return retried && SpecValid(c) && UrgentWork(c) == ""
+}
+
+// SeparatingLearner returns the learner of a requested relocation under new rules; nil if there is none. It
+// has no volume yet, and no voter is missing, so it can wait for the node or the zone that the spec requires.
+func SeparatingLearner(c *state.Cluster) *state.Member {
+	requested := slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		movesBack := health.InSurgeSlot(c, m) && hasMovedApart(c, m)
+		return movesBack || (health.ReplacementRequested(c, m) && health.WhyEndangered(c, m) == "")
+	})
+	if !requested || !isSeparating(c) || !c.AllVotersHealthy() || c.VoterCount() != c.Replicas() {
+		return nil
+	}
+	return c.Learner()
 }
 
 // hasMovedApart reports whether the member is healthy with all of a spec that a colocated voter keeps unproven.
 // The dry run before a restart asks about a healthy member without its Pod.
 func hasMovedApart(c *state.Cluster, m state.Member) bool {
-	if m.Pod == nil || m.Health != state.Healthy || !AnyColocated(c) || volumes.ClassMismatch(c, m.Volume) != "" {
+	if m.Pod == nil || m.Health != state.Healthy || !isSeparating(c) || volumes.ClassMismatch(c, m.Volume) != "" {
 		return false
 	}
 	d := Difference(c, m, c.Version())

@@ -107,7 +107,7 @@ func chooseCanaries(w *planner.Planner) {
 	if hash := specHash(c); canaries.Spec != hash {
 		*canaries = state.Canaries{
 			Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now, InOutage: editedInOutage(c),
-			AwaitsNode: mayAskForNode(c), NoNodeFor: canaries.NoNodeFor,
+			AwaitsNode: len(member.Separation(c.Object)) > 0,
 		}
 	}
 	if canaries.InOutage && c.Etcd.Serving {
@@ -125,6 +125,8 @@ func chooseCanaries(w *planner.Planner) {
 		rescueWithSpec(w, withProven)
 	case restoresOtherMinor(c):
 		setCanaries(w, append(slices.Clone(canaries.Members), state.NewCluster), true)
+	case startsApart(c) != "":
+		setCanaries(w, []string{startsApart(c)}, false)
 	case templates.RolloutHeld(c) && !canaries.Rescued:
 		setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
 			return m.Pod != nil && templates.TryingSpec(c, m)
@@ -170,10 +172,6 @@ func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 		}
 		remaining = slices.DeleteFunc(remaining, func(name string) bool { return name == f.name })
 		canaries.Failure = &reasons.Waits(c.Now, []reasons.Problem{f.problem.Within(0)}, nil)[0]
-		gotNoNode := f.problem.Reason == reasons.Unschedulable.Reason && (!f.slow || hadItsTurn(w, f))
-		if gotNoNode && templates.AnyColocated(c) {
-			canaries.NoNodeFor = separationHash(c)
-		}
 	}
 	if len(remaining) < len(canaries.Members) && !canaries.Rescued {
 		canaries.Failures++
@@ -182,15 +180,14 @@ func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 }
 
 func mustWithdraw(w *planner.Planner, f startFailure) bool {
-	switch c := w.Cluster; {
-	case c.Latch.Canaries.Rescued:
+	c := w.Cluster
+	switch learner := templates.SeparatingLearner(c); {
+	case c.Latch.Canaries.Rescued, f.slow && learner != nil && learner.Name == f.name:
 		return hadItsTurn(w, f)
-	case templates.UrgentWork(c) != "", templates.ColocatedVoter(c) != nil, otherVoterDown(c, f.name), f.ownData:
+	case templates.UrgentWork(c) != "", templates.AnyColocated(c), otherVoterDown(c, f.name), f.ownData:
 		return true
 	case f.problem.Reason == reasons.PolicyViolated.Reason: // dry runs detect the fix, so no member has to stay down
 		return true
-	case templates.AnyColocated(c): // there may be no autoscaler
-		return !f.slow || hadItsTurn(w, f)
 	default:
 		return f.holdsQuorum && (!f.slow || hadItsTurn(w, f))
 	}
@@ -235,7 +232,6 @@ func turnEnd(c *state.Cluster, created time.Time, turn time.Duration) time.Time 
 func ReportHeldRollout(w *planner.Planner) {
 	c := w.Cluster
 	if !templates.RolloutHeld(c) || !templates.SpecValid(c) {
-		reportAwaitedNode(w)
 		return
 	}
 	canaries, colocated := c.Latch.Canaries, templates.ColocatedVoter(c)
@@ -247,8 +243,7 @@ func ReportHeldRollout(w *planner.Planner) {
 	case templates.UrgentWork(c) != "":
 		p = p.Then("It continues after " + templates.UrgentWork(c))
 	case colocated != nil:
-		p = p.Then(colocated.Name + " could not restart: the required anti-affinity or spread constraints allow no node " +
-			"that can attach its volume").Do(separationAdvice(c, *colocated))
+		p = explainColocated(w, p, *colocated)
 	default:
 		w.WaitUntil(at)
 		p = p.Then("The spec will be tried again after " + at.UTC().Format(time.RFC3339))

@@ -14,12 +14,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 )
 
 // slowStart is how long an autoscaler may take to add a node, or a cloud to attach a disk.
-const slowStart = 10 * time.Minute
+const slowStart = nodes.ArrivalTime
 
 // startFailure is a Pod that cannot run, possibly because of its template.
 type startFailure struct {

@@ -1,54 +1,72 @@
 package canary
 
 import (
-	"encoding/json"
+	"slices"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// mayAskForNode reports whether an edited spec needs a new node, and has not had its attempt. In a pool that adds none,
-// every unrelated edit would otherwise stop a member for ten minutes.
-func mayAskForNode(c *state.Cluster) bool {
-	return templates.AnyColocated(c) && c.Latch.Canaries.NoNodeFor != separationHash(c)
+// startsApart returns the name of a learner that is about to get its Pod, and tries the spec although the rollout is
+// held. It is empty if there is none, or if the spec has just failed.
+func startsApart(c *state.Cluster) string {
+	l := templates.SeparatingLearner(c)
+	if l == nil || l.Pod != nil || !templates.SpecValid(c) {
+		return ""
+	}
+	if at, retried := templates.RolloutRetryAt(c.Latch.Canaries); !c.Latch.Canaries.Has(l.Name) &&
+		(!retried || c.Now.Before(at)) {
+		return ""
+	}
+	return l.Name
 }
 
-// separationHash identifies an attempt to move the members apart. Other rules or a requested restart begin a new one.
-func separationHash(c *state.Cluster) string {
-	rules, err := json.Marshal(member.Separation(c.Object))
-	if err != nil {
-		panic(err) // API types can always be encoded
+// explainColocated adds to the report of a held rollout what the voter lacks.
+func explainColocated(w *planner.Planner, p reasons.Problem, m state.Member) reasons.Problem {
+	c, move := w.Cluster, m.Volume.PV.Move
+	if templates.AsksForNodes(c) {
+		return explainPlaceholders(w, p, m)
 	}
-	return member.TemplateHash(string(rules) + ptr.Deref(c.Object.Spec.RestartedAt, ""))
+	if move.NodeClosed && !move.NewNodeHelps {
+		return p.Then(m.Name + " could not restart, because its node " + m.NodeName() + " takes no new Pods now")
+	}
+	p = p.Then(m.Name + " could not restart: the required anti-affinity or spread constraints allow no node that can " +
+		"attach its volume")
+	if move.NewNodeHelps {
+		return p.Do(reasons.AddNodeOrRetry.With(m.Name, c.Object.Name, c.Object.Namespace))
+	}
+	return p.Do(reasons.SeparateMember.With(c.Object.Name, m.Name, c.Object.Namespace))
 }
 
-// reportAwaitedNode says how long a canary is left pending, so that an autoscaler can add a node for it.
-func reportAwaitedNode(w *planner.Planner) {
-	c := w.Cluster
-	if !templates.AnyColocated(c) || c.Latch.Canaries.Rescued {
-		return
+// explainPlaceholders asks for action once an autoscaler has had its time.
+func explainPlaceholders(w *planner.Planner, p reasons.Problem, colocated state.Member) reasons.Problem {
+	c, m := w.Cluster, colocated
+	lacksNode := func(m state.Member) bool {
+		return c.PlaceholderOf(m.Name) != nil && !c.HoldsRoom(c.PlaceholderOf(m.Name))
 	}
-	for _, m := range c.Members {
-		if !c.Latch.Canaries.Has(m.Name) || m.Pod == nil || m.Pod.Node != "" {
-			continue
-		}
-		p := reasons.AwaitedMember.With(m.Name + " needs a new node to run apart from the other members").About(m.Name)
-		p.Deadline = turnEnd(c, m.Pod.Created, slowStart)
-		w.Report(p.Then("Unless an autoscaler or you add one, it returns to the last template that worked after " +
-			p.Deadline.UTC().Format(time.RFC3339)).Blocking())
+	if i := slices.IndexFunc(c.Members, lacksNode); i >= 0 {
+		m = c.Members[i]
 	}
-}
-
-// separationAdvice is the action for a voter that holds the rollout.
-func separationAdvice(c *state.Cluster, m state.Member) reasons.Action {
-	if m.Volume.PV.NewNodeHelps {
-		return reasons.AddNodeOrRetry.With(m.Name, c.Object.Name, c.Object.Namespace)
+	needs := m.Name + " needs a new node to run apart from the other members"
+	if request := nodes.DescribePlaceholder(c, m); request != "" {
+		needs += ". " + request
 	}
-	return reasons.SeparateMember.With(c.Object.Name, m.Name, c.Object.Namespace)
+	var due time.Time
+	if pod := c.PlaceholderOf(m.Name); pod != nil {
+		due = pod.Created.Add(nodes.ArrivalTime)
+	} else if c.PlaceholderRefusal == "" {
+		return p.Then(needs)
+	}
+	if c.Now.Before(due) {
+		awaited := reasons.AwaitedMember.With(needs).About(m.Name)
+		awaited.Deadline = due
+		w.WaitUntil(due)
+		w.Report(awaited.Then("The rollout stops no member until then").Blocking())
+		return p
+	}
+	return p.Then(needs).Do(reasons.AddNodeToSeparate.With(m.Name))
 }

@@ -40,10 +40,17 @@ func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 func keptAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	kept := c.MembersWith(func(other state.Member) bool { return health.LossOf(c, other).Kept })
 	request, rest := remedy.RequestReplacement(c, m), c.VoterCount()-len(kept)
-	if c.Etcd.Serving && quorum.Majority(rest) < quorum.Majority(c.VoterCount()) && rest >= 3 {
+	_, asks := health.PlaceholderDue(c, m)
+	switch placeholder := c.PlaceholderOf(m.Name); {
+	case c.ReplacementDryRun.Refuses(), asks && placeholder == nil && c.PlaceholderRefusal != "":
+		return reasons.AllowOrReplace.With(request)
+	case c.Etcd.Serving && quorum.Majority(rest) < quorum.Majority(c.VoterCount()) && rest >= 3:
 		return reasons.MakeRoomOrShrink.With(rest, request)
+	case asks && placeholder != nil:
+		return reasons.AddNodeForPlaceholder.With(placeholder.Pod, request)
+	default:
+		return reasons.MakeRoomOrReplace.With(request)
 	}
-	return reasons.MakeRoomOrReplace.With(request)
 }
 
 // startAdvice is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already

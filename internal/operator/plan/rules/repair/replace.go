@@ -52,6 +52,9 @@ func ReplaceLost(w *planner.Planner) {
 			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s will be replaced after %s: %s", m.Name,
 				due[0].Name, l.Why)).Of(m.Name).Blocking(planner.Membership))
 		default:
+			if l.MayReturn {
+				requestDryRun(w, m)
+			}
 			procedures.RemoveMember(w, m, v1alpha1.ReasonReplacingMember, l.Why)
 			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.Why).
 				Of(m.Name).Blocking(planner.Membership))
@@ -92,14 +95,12 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 	if nodes.ZoneIsDown(c, m) {
 		what += ". All of zone " + c.Nodes[m.NodeName()].Zone + " is down"
 	}
-	if l.Pending(c) && health.ReplacedWithoutRoom(c, m) {
-		what += ". No existing node could run a new member"
-		reportProlongedWait(w, m, what)
-	}
 	w.ExcuseUntil(l.CountsAt)
 	p := reasons.AwaitedMember.With(what).About(m.Name)
 	notReplaced := "It is not being replaced because " + l.WhyUncertain(c, m)
 	switch {
+	case l.Pending(c) && health.AwaitsRoom(c, m):
+		awaitRoom(w, m, what)
 	case l.Pending(c) && l.Kept:
 		w.WaitUntil(l.CountsAt)
 		w.Report(p.Then(notReplaced).Blocking())
@@ -109,7 +110,7 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 		p.Deadline = l.CountsAt
 		w.Report(p.Blocking())
 	case l.Kept && m.Peer != state.PeerActive:
-		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(notReplaced).Do(keptAdvice(c, m)))
+		reportKept(w, m, what, notReplaced)
 	default:
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).Then(notReplaced))
 	}

@@ -1,0 +1,60 @@
+package jobs
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const placeholderSuffix = "-" + metadata.ComponentPlaceholder
+
+// PlaceholderName is the name of a member's placeholder.
+func PlaceholderName(member string) string { return member + placeholderSuffix }
+
+// PlaceholderPod is pending until a node could run the member, and then keeps that node until it is deleted. It has no
+// PriorityClass, or it would evict applications from a node that no member may ever need.
+func PlaceholderPod(observed *state.Cluster, r state.PlaceholderRequest) *corev1.Pod {
+	c, name := member.WithTemplate(observed.Object, r.Template), PlaceholderName(r.Member)
+	pod := helperPod(c, observed.PodSettings, name, metadata.ComponentPlaceholder, "")
+	pod.Labels = metadata.Merge(pod.Labels, metadata.PlaceholderSelector(c.Name))
+	pod.Labels[metadata.LabelMember] = name
+	pod.Spec.TerminationGracePeriodSeconds = new(int64(0)) // a member may be waiting for its room
+	container := helper(c, helperContainer, observed.OperatorImage, []string{OperatorProgram, "hold-volume"})
+	container.Resources = member.ContainerResources(member.PodTemplateSpec(c).Resources)
+	pod.Spec.Containers = []corev1.Container{container}
+	placeLikeMember(&pod.Spec, c)
+	pod.Spec.PriorityClassName = ""
+	counted := state.Names(observed.Voters())
+	for i, voter := range counted {
+		if slices.Contains(r.Leaving, voter) {
+			counted[i] = PlaceholderName(voter)
+		}
+	}
+	member.PlacePlaceholder(&pod.Spec, c, counted, r.Nodes)
+	spec, err := json.Marshal(pod.Spec)
+	if err != nil {
+		panic(err) // API types can always be encoded
+	}
+	metadata.SetAnnotation(pod, metadata.AnnotationPlaceholderSpec, metadata.ShortHash(string(spec)))
+	return pod
+}
+
+// ParsePlaceholder decodes a PlaceholderPod.
+func ParsePlaceholder(pod *corev1.Pod) state.Placeholder {
+	p := state.Placeholder{
+		Pod: pod.Name, UID: pod.UID, Created: pod.CreationTimestamp.Time, Node: pod.Spec.NodeName,
+		Member: strings.TrimSuffix(pod.Name, placeholderSuffix), Hash: pod.Annotations[metadata.AnnotationPlaceholderSpec],
+		Terminating: pod.DeletionTimestamp != nil, Finished: member.IsFinished(pod),
+	}
+	if problem := reasons.OfPod(pod); problem != nil && p.Node == "" {
+		p.Unschedulable = problem.Message
+	}
+	return p
+}

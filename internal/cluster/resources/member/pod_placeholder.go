@@ -1,0 +1,78 @@
+package member
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// PlacePlaceholder gives a Pod the members' affinity and spread constraints. The rules about members count the Pods
+// that have one of these names in metadata.LabelMember, which must include the Pod's own. If nodes is not nil, it must
+// run on one of those.
+func PlacePlaceholder(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, counted []string, nodes *corev1.NodeSelector) {
+	user, own := PodTemplateSpec(c), PodMetadata(c, state.Incarnation{}).Labels
+	others := &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+		{Key: metadata.LabelMember, Operator: metav1.LabelSelectorOpIn, Values: counted},
+	}}
+	pod.Affinity = affinity(others, user.Affinity, state.Start{})
+	anti := &pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	for _, term := range slices.Clone(*anti) {
+		if appliesToMembers(term, c.Namespace) && selects(term.LabelSelector, own) {
+			*anti = append(*anti, corev1.PodAffinityTerm{TopologyKey: term.TopologyKey, LabelSelector: others})
+			exemptCluster(term, c.Name)
+		}
+	}
+	keepsDomains := nodes != nil && len(user.NodeSelector)+len(RequiredTerms(user.Affinity)) == 0
+	for _, rule := range spreadConstraints(c.Name, user.TopologySpreadConstraints) {
+		if selects(rule.LabelSelector, own) {
+			rule.LabelSelector, rule.MatchLabelKeys = others, nil
+		}
+		if keepsDomains { // a volume hides no zone from the rule, but a node affinity would
+			rule.NodeAffinityPolicy = new(corev1.NodeInclusionPolicyIgnore)
+		}
+		pod.TopologySpreadConstraints = append(pod.TopologySpreadConstraints, rule)
+	}
+	if nodes != nil {
+		limited := ptr.Deref(pod.Affinity.NodeAffinity, corev1.NodeAffinity{})
+		limited.RequiredDuringSchedulingIgnoredDuringExecution = intersect(nodes, RequiredTerms(user.Affinity))
+		pod.Affinity.NodeAffinity = &limited
+	}
+}
+
+// exemptCluster leaves a term about members to the Pods of other clusters and applications that it also selects. With
+// matchLabelKeys, which a placeholder cannot answer as a member does, it is taken to select none.
+func exemptCluster(term corev1.PodAffinityTerm, cluster string) {
+	s := term.LabelSelector
+	s.MatchExpressions = append(s.MatchExpressions,
+		metav1.LabelSelectorRequirement{Key: metadata.LabelHelper, Operator: metav1.LabelSelectorOpDoesNotExist},
+		metav1.LabelSelectorRequirement{
+			Key: metadata.LabelCluster, Operator: metav1.LabelSelectorOpNotIn, Values: []string{cluster},
+		})
+	if len(term.MatchLabelKeys) > 0 {
+		s.MatchExpressions = append(s.MatchExpressions,
+			metav1.LabelSelectorRequirement{Key: metadata.LabelHelper, Operator: metav1.LabelSelectorOpExists})
+	}
+}
+
+// intersect selects the nodes that match both. Terms are alternatives, so each is combined with each.
+func intersect(nodes *corev1.NodeSelector, terms []corev1.NodeSelectorTerm) *corev1.NodeSelector {
+	if len(terms) == 0 {
+		return nodes.DeepCopy()
+	}
+	both := &corev1.NodeSelector{}
+	for _, a := range nodes.NodeSelectorTerms {
+		for _, b := range terms {
+			both.NodeSelectorTerms = append(both.NodeSelectorTerms, corev1.NodeSelectorTerm{
+				MatchExpressions: slices.Concat(a.MatchExpressions, b.MatchExpressions),
+				MatchFields:      slices.Concat(a.MatchFields, b.MatchFields),
+			})
+		}
+	}
+	return both
+}

@@ -1,0 +1,110 @@
+// Package placeholder keeps the Pods that ask for a node before a member is given up or stopped.
+package placeholder
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// retryInterval is how soon a placeholder that was refused is tried again. No event signals a changed quota or policy.
+const retryInterval = 15 * time.Second
+
+// Reconcile creates the placeholders that are needed now, renews those that are outdated, and deletes all others.
+//
+// Invariant: no placeholder exists while a voter restarts, because it could take that voter's node or quota.
+func Reconcile(w *planner.Planner) {
+	c := w.Cluster
+	var wanted []choices
+	if !w.HasEnded() && c.Etcd.Listed && !c.Hibernated() && !isVoterRestarting(w) {
+		wanted = slices.Concat(forReplacements(w), forSeparation(c))
+	}
+	for _, p := range c.Placeholders {
+		isWanted := slices.ContainsFunc(wanted, func(list choices) bool { return list[0].Member == p.Member })
+		if !isWanted && !p.Terminating {
+			w.Ensure(steps.DeleteHelper{Name: p.Pod, UID: p.UID})
+		}
+	}
+	for _, list := range wanted {
+		keep(w, list)
+	}
+}
+
+// choices are the requests for one member's placeholder, each with a template that the member could get.
+type choices []state.PlaceholderRequest
+
+// isVoterRestarting reports whether a voter that is not lost has no Pod on a node, or is about to lose it.
+func isVoterRestarting(w *planner.Planner) bool {
+	deletion, _ := w.Step().(steps.DeletePod)
+	return slices.ContainsFunc(w.Cluster.Voters(), func(m state.Member) bool {
+		stays := m.Pod != nil && m.Pod.Node != "" && !m.Pod.Terminating && m.Name != deletion.Name
+		return !stays && health.LossOf(w.Cluster, m).Why == ""
+	})
+}
+
+func forReplacements(w *planner.Planner) (wanted []choices) {
+	c := w.Cluster
+	var leaving []string
+	for _, m := range c.Voters() {
+		switch at, needed := health.PlaceholderDue(c, m); {
+		case !needed:
+		case at.After(c.Now):
+			w.WakeAfter(at.Sub(c.Now))
+		default:
+			leaving = append(leaving, m.Name)
+		}
+	}
+	for _, name := range leaving {
+		var list choices
+		if member.Unproven(c) && !c.RoomOnlyForSpec {
+			list = append(list, state.PlaceholderRequest{Member: name, Leaving: leaving, Template: c.Latch.Template})
+		}
+		wanted = append(wanted, append(list, state.PlaceholderRequest{Member: name, Leaving: leaving}))
+	}
+	return wanted
+}
+
+func forSeparation(c *state.Cluster) (wanted []choices) {
+	if !templates.AsksForNodes(c) {
+		return nil
+	}
+	moving := c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.PV.MustMove() })
+	for _, m := range moving {
+		wanted = append(wanted, choices{{Member: m.Name, Leaving: state.Names(moving), Nodes: m.Volume.PV.Move.Nodes}})
+	}
+	return wanted
+}
+
+// keep gives the member a placeholder. If one template is refused or gets no node, the other has its turn, as it would
+// for the new member.
+func keep(w *planner.Planner, list choices) {
+	c := w.Cluster
+	p := c.PlaceholderOf(list[0].Member)
+	if p == nil {
+		request := list[0]
+		if c.PlaceholderRefusal != "" {
+			request = list[len(list)-1]
+		}
+		w.Ensure(steps.CreatePlaceholder{Request: request})
+		w.WakeAfter(retryInterval)
+		return
+	}
+	hashOf := func(r state.PlaceholderRequest) string { return jobs.ParsePlaceholder(jobs.PlaceholderPod(c, r)).Hash }
+	current := slices.IndexFunc(list, func(r state.PlaceholderRequest) bool { return hashOf(r) == p.Hash })
+	next := list[(current+1)%len(list)]
+	switch age := c.Now.Sub(p.Created); {
+	case p.Terminating, current >= 0 && c.HoldsRoom(p):
+	case p.Finished && age.Abs() < nodes.AdmissionPause:
+		w.WakeAfter(nodes.AdmissionPause - age)
+	case current < 0, p.Node != "", age >= nodes.ArrivalTime && hashOf(next) != p.Hash:
+		w.Ensure(steps.CreatePlaceholder{Request: next, Replaces: p.UID})
+	}
+}

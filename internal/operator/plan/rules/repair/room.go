@@ -1,0 +1,80 @@
+package repair
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// requestDryRun makes the decision provisional, unless Kubernetes has been asked about the member's replacement. That
+// starts with the proven template, and gets the spec if it cannot.
+func requestDryRun(w *planner.Planner, m state.Member) {
+	c := w.Cluster
+	if c.ReplacementDryRun != nil {
+		return
+	}
+	l := launch.Prepare(c, state.Member{Name: m.Name, Slot: m.Slot, ID: m.ID, Learner: true})
+	l.Start.Template = ""
+	launches := []steps.Launch{l}
+	if member.Unproven(c) {
+		l.Start.Template = c.Latch.Template
+		launches = []steps.Launch{l, launches[0]}
+	}
+	w.Signals.NeedsReplacementDryRun = launches
+}
+
+// describeShortage is a sentence about what keeps the member's replacement from starting; empty if no request says so.
+func describeShortage(c *state.Cluster, m state.Member) string {
+	if c.ReplacementDryRun.Refuses() {
+		return "The dry run of a new member failed: " + nodes.QuoteAnswer(c.ReplacementDryRun.Refusal)
+	}
+	if _, asks := health.PlaceholderDue(c, m); asks {
+		return nodes.DescribePlaceholder(c, m)
+	}
+	return ""
+}
+
+// awaitRoom reports a member whose wait is not over, and whose replacement needs a new node.
+func awaitRoom(w *planner.Planner, m state.Member, what string) {
+	c, next := w.Cluster, "Unless it recovers, it will be replaced once there is room"
+	shortage := describeShortage(c, m)
+	if shortage == "" {
+		shortage = "No existing node could run a new member"
+	}
+	if at, asks := health.PlaceholderDue(c, m); asks && at.After(c.Now) {
+		next = "Unless it recovers, a placeholder Pod asks for a node after " + at.UTC().Format(time.RFC3339)
+	}
+	what += ". " + shortage
+	reportProlongedWait(w, m, what)
+	p := reasons.AwaitedMember.With(what).About(m.Name).Then(next)
+	p.Deadline = health.LossOf(c, m).CountsAt
+	w.WaitUntil(p.Deadline)
+	w.Report(p.Blocking())
+}
+
+// reportKept asks for action about a member whose wait is over, and that is not replaced because its volume may return.
+func reportKept(w *planner.Planner, m state.Member, what, why string) {
+	c := w.Cluster
+	if shortage := describeShortage(c, m); shortage != "" {
+		what += ". " + shortage
+	}
+	if c.ReplacementDryRun.Refuses() {
+		w.WakeAfter(dryRunRetry)
+	}
+	if c.ReplacementDryRun.Refuses() && c.ReplacementDryRun.Unanswered {
+		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).Then(why))
+		return
+	}
+	w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(why).Do(keptAdvice(c, m)))
+}
+
+// dryRunRetry is how soon a dry run is repeated. No event signals a changed quota or policy.
+const dryRunRetry = 15 * time.Second
