@@ -3,7 +3,10 @@ package backup
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -15,6 +18,13 @@ type (
 	plainArchive v1alpha1.EtcdArchive
 	plainCluster v1alpha1.EtcdCluster
 )
+
+// hasUnknownKind reports whether an object is of Quorate's API group, but of none of its kinds.
+func hasUnknownKind(object metav1.TypeMeta) bool {
+	kinds := []string{"EtcdCluster", "EtcdArchive", "EtcdBackup", "EtcdUser"}
+	return object.GroupVersionKind().Group == v1alpha1.GroupVersion.Group &&
+		!slices.Contains(kinds, strings.TrimSuffix(object.Kind, "List"))
+}
 
 // findUnknownFields returns a warning for each field of a manifest that the plain type does not have.
 func findUnknownFields(document []byte, plain any) (warnings []string) {

@@ -116,7 +116,7 @@ func archivesIn(p *cli.Plugin, file manifests) []wantedArchive {
 type manifests struct {
 	archives []*v1alpha1.EtcdArchive
 	clusters []*v1alpha1.EtcdCluster
-	// warnings name their unknown fields. The manifest may be for a newer release, so those are no error.
+	// warnings name unknown fields and kinds. The manifest may be for a newer release, so those are no error.
 	warnings []string
 }
 
@@ -147,6 +147,9 @@ func (m *manifests) add(document []byte) error {
 		m.clusters = append(m.clusters, &v1alpha1.EtcdCluster{})
 		m.warnings = append(m.warnings, findUnknownFields(document, &plainCluster{})...)
 		return yaml.Unmarshal(document, m.clusters[len(m.clusters)-1])
+	}
+	if hasUnknownKind(object.TypeMeta) {
+		m.warnings = append(m.warnings, fmt.Sprintf("the manifest has the unknown kind %q", object.Kind))
 	}
 	for _, item := range object.Items {
 		err = errors.Join(err, m.add(item))

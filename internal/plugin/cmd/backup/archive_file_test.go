@@ -32,7 +32,8 @@ func TestObjectsIn_ReadsLikeKubectl(t *testing.T) {
 
 func TestListArchive_WarnsOfUnknownFields(t *testing.T) {
 	misspelled := strings.Replace(archiveManifest, "prefix:", "prefx:", 1) + "  retention: {window: 7d}\n---" + gitManifest +
-		"  storge: {size: 1Gi}\n  podTemplate: {spec: {tolerations: [{key: a, efect: NoSchedule}]}}\n"
+		"  storge: {size: 1Gi}\n  podTemplate: {spec: {tolerations: [{key: a, efect: NoSchedule}]}}\n" +
+		"---\n{apiVersion: quorate.dev/v1alpha1, kind: ETCDCluster}\n"
 	p, _, out := emptied(t, stored(t), keys())
 	var stderr strings.Builder
 	p.Err = &stderr
@@ -42,13 +43,14 @@ func TestListArchive_WarnsOfUnknownFields(t *testing.T) {
 	for _, want := range []string{
 		`EtcdArchive demo-archive has the unknown field "spec.destination.s3.prefx"`,
 		`EtcdCluster demo has the unknown field "spec.storge"`, `"spec.podTemplate.spec.tolerations[0].efect"`,
+		`the unknown kind "ETCDCluster"`,
 	} {
 		if !strings.Contains(stderr.String(), want) {
 			t.Errorf("%s is missing:\n%s", want, &stderr)
 		}
 	}
-	if strings.Count(stderr.String(), "Warning") != 3 || !json.Valid(out.Bytes()) {
-		t.Errorf("want three warnings, and only JSON as the output:\n%s%s", &stderr, out)
+	if strings.Count(stderr.String(), "Warning") != 4 || !json.Valid(out.Bytes()) {
+		t.Errorf("want four warnings, and only JSON as the output:\n%s%s", &stderr, out)
 	}
 }
 
