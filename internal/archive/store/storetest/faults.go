@@ -27,14 +27,16 @@ func SurvivesFaults(t *testing.T, server string, answers Answers, part int, open
 	for name, tt := range map[string]struct {
 		fault  fault
 		silent bool
+		// brief leaves out the multipart upload, which a similar case has.
+		brief bool
 	}{
 		"throttled":           {fault: throttle(answers.Throttled)},
 		"full-briefly":        {fault: beFullBriefly},
-		"status-408":          {fault: failOnce(http.StatusRequestTimeout)},
+		"status-408":          {fault: failOnce(http.StatusRequestTimeout), brief: true},
 		"status-500":          {fault: failOnce(http.StatusInternalServerError)},
-		"status-502":          {fault: failOnce(http.StatusBadGateway)},
-		"status-503":          {fault: failOnce(http.StatusServiceUnavailable)},
-		"status-504":          {fault: failOnce(http.StatusGatewayTimeout)},
+		"status-502":          {fault: failOnce(http.StatusBadGateway), brief: true},
+		"status-503":          {fault: failOnce(http.StatusServiceUnavailable), brief: true},
+		"status-504":          {fault: failOnce(http.StatusGatewayTimeout), brief: true},
 		"unanswered":          {fault: leaveUnanswered, silent: true},
 		"response-lost":       {fault: loseResponse},
 		"download-breaks-off": {fault: sendHalf(false)},
@@ -42,8 +44,12 @@ func SurvivesFaults(t *testing.T, server string, answers Answers, part int, open
 	} {
 		p := startProxy(t, server)
 		storage := store.Within(open(t, p.url, tt.silent), name)
+		content := large
+		if tt.brief {
+			content = large[:1000]
+		}
 		group.Go(func() {
-			t.Run(name, func(t *testing.T) { checkUnderFault(t, storage, p, tt.fault, large) })
+			t.Run(name, func(t *testing.T) { checkUnderFault(t, storage, p, tt.fault, content) })
 		})
 	}
 	p := startProxy(t, server)
