@@ -181,12 +181,12 @@ func TestOutcomes_NoneIsWorseThanReleased(t *testing.T) {
 	}
 }
 
-// isWorseThan counts a removal as a cost unless the cluster was whole sooner. It ignores the restarts of a rollout that
-// never finished before. Asking for action is no cost where the cluster was never Ready without saying so.
+// isWorseThan counts a removal as a cost unless the cluster was whole sooner. It ignores the restarts and replacements of
+// a rollout that never finished before. Asking for action is no cost where the cluster was never Ready without saying so.
 func (o outcome) isWorseThan(before outcome) bool {
 	finishes := o.ready != neverReady && before.ready == neverReady
 	slower := o.ready > before.ready+1 || (o.short > before.short+1 && !finishes)
-	removesInVain := o.removed > before.removed && o.short >= before.short-1
+	removesInVain := o.removed > before.removed && o.short >= before.short-1 && !finishes
 	asksInVain := o.asked != "" && before.asked == "" && before.ready != neverReady
 	return slower || removesInVain || o.noQuorum > before.noQuorum || asksInVain
 }
