@@ -49,6 +49,11 @@ release-version:
 	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { \
 		echo "VERSION is $(VERSION): give the release's, as in VERSION=v0.2.0" >&2; exit 1; }
 
+.PHONY: release-image
+release-image:
+	@[[ '$(IMG)' =~ ^[^:@]+(:[0-9]+/[^:@]+)?$$ ]] || { \
+		echo "IMG is $(IMG): give the image without tag, as in IMG=registry.example/quorate; its tag is $(VERSION)" >&2; exit 1; }
+
 .PHONY: release-registry
 release-registry:
 	@[[ '$(REGISTRY)' =~ ^[^/@]*[.:][^/@]*(/[^:@]*[^:@/])?$$ ]] || { \
@@ -62,9 +67,7 @@ image-archive:
 	bin/release join --ref $(IMG) --out $(ARCHIVE) $(ARCHITECTURES:%=$(WORK)/%/quorate.tar) > $(WORK)/digest
 
 .PHONY: dist
-dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
-	@[[ '$(IMG)' =~ ^[^:@]+(:[0-9]+/[^:@]+)?$$ ]] || { \
-		echo "IMG is $(IMG): give the image without tag, as in IMG=registry.example/quorate; its tag is $(VERSION)" >&2; exit 1; }
+dist: release-version release-image bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
 	rm -rf $(DIST_DIR) $(WORK)
 	mkdir -p $(DIST_DIR) $(WORK)
 	$(MAKE) --no-print-directory image-archive IMG=$(IMG):$(VERSION) ARCHIVE=$(DIST_DIR)/quorate-image.tar

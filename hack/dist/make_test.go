@@ -114,6 +114,14 @@ func TestMakeDist_LinksToTheCommitUnlessTheVersionIsItsTag(t *testing.T) {
 	}
 }
 
+func TestMakeDist_ChecksImageBeforeBuilding(t *testing.T) {
+	output, err := runMake(t, "--dry-run", "dist", "VERSION=v0.2.0")
+	check, build := strings.Index(output, "give the image without tag"), strings.Index(output, "bin/kube")
+	if check < 0 || build < check {
+		t.Errorf("IMG is not checked before the tools are built (%v):\n%s", err, output)
+	}
+}
+
 func TestMakePublish_SignsChecksums(t *testing.T) {
 	const signs = "cosign sign-blob --yes %s--bundle dist/checksums.txt.sigstore.json dist/checksums.txt"
 	for sign, want := range map[string]string{"": "", "keyless": fmt.Sprintf(signs, " *"), "my.key": fmt.Sprintf(signs, "--key 'my.key' .*")} {
