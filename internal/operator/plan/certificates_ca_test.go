@@ -26,7 +26,7 @@ func TestCertificates_CA_Create(t *testing.T) {
 	trusting := func() *statetest.Builder { return formed(3) }
 	create := func(side state.Side, why string) steps.Step { return set(side, steps.CreateCA, why) }
 	restore := func(side state.Side, why string) steps.Step { return set(side, steps.RestoreCA, why) }
-	const none = "it does not exist yet"
+	const none = "there was none"
 	everything := func(b *statetest.Builder) *statetest.Builder {
 		return b.LoseCA(state.PeerSide).LoseCertificates(state.PeerCertificate)
 	}

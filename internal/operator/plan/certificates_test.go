@@ -62,7 +62,7 @@ func TestCertificates_Issue(t *testing.T) {
 	scenarios{
 		"that is missing is issued": {
 			cluster: formed(3).LoseCertificates(state.ServerCertificate),
-			ensures: []steps.Step{publish(state.ServerCertificate, "it does not exist yet")},
+			ensures: []steps.Step{publish(state.ServerCertificate, "there was none")},
 		},
 		"that is damaged is reissued": {
 			cluster: formed(3).DamageCertificate(state.OperatorCertificate, "lacks the key tls.key"),

@@ -88,6 +88,8 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 		return fmt.Sprintf("%s, can tolerate %d down", count, q.Tolerance)
 	case c.State == Degraded:
 		return fmt.Sprintf("all %d voting, can tolerate %d down", q.Voters, q.Tolerance)
+	case len(c.Members) > int(q.Voters): // a learner, or a member that is leaving
+		return fmt.Sprintf("all %d voters healthy, can tolerate %d down", q.Voters, q.Tolerance)
 	default:
 		return fmt.Sprintf("all %d healthy, can tolerate %d down", q.Voters, q.Tolerance)
 	}

@@ -100,7 +100,7 @@ func outOfDate(
 	case cert.Problem != "":
 		why = "its Secret " + cert.Problem
 	case !cert.Exists:
-		why = "it does not exist yet"
+		why = "there was none"
 	case cert.Issuer != a.Signer.ID:
 		why = "it was issued by a different CA"
 	case !w.Cluster.Now.Before(cert.RenewAt):

@@ -88,7 +88,7 @@ func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
 		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem, problem))
 		return
 	}
-	why, change := "it does not exist yet", steps.RestoreCA
+	why, change := "there was none", steps.RestoreCA
 	switch {
 	case a.Recorded:
 		why, change = "no member trusts the recorded CA", steps.SupplantCA

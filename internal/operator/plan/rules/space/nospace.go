@@ -35,13 +35,12 @@ func ResolveNoSpace(w *planner.Planner) {
 	}
 	if slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.IsCorrupt(c, m) }) {
 		// etcd compacts nothing before that is settled (server/etcdserver/apply/corrupt.go, Compaction).
-		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, state.Abbreviate(names)+" has reached its quota").
+		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, describeFull(names)).
 			About(reasons.Corruption).
 			Then("The member with corrupt data must be replaced first, so do not disarm any alarm yet"))
 		return
 	}
-	full := reasons.Wait(v1alpha1.ReasonAlarm,
-		state.Abbreviate(names)+" has reached its quota, so etcd is rejecting writes")
+	full := reasons.Wait(v1alpha1.ReasonAlarm, describeFull(names)+", so etcd is rejecting writes")
 	if above := aboveQuota(c); len(above) == 1 && above[0].Learner {
 		// etcd defragments no learner (server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
 		w.Report(full.Then("Learner " + above[0].Name + " will be defragmented once it is promoted"))
@@ -51,6 +50,13 @@ func ResolveNoSpace(w *planner.Planner) {
 		full.Blocks = planner.Membership
 	}
 	w.Report(full.Then(makeSpace(w, raised)))
+}
+
+func describeFull(names []string) string {
+	if len(names) == 1 {
+		return names[0] + " has reached its quota"
+	}
+	return state.Abbreviate(names) + " have reached their quota"
 }
 
 // replacementInProgress reports whether a member is lost or its replacement is joining. Restarts for a larger quota and
