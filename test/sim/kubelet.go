@@ -91,6 +91,9 @@ func (k *kube) runPod(pod *corev1.Pod) {
 		k.terminate(pod, c)
 		return
 	}
+	if pod.Status.Phase == corev1.PodFailed {
+		return // it was evicted
+	}
 	if c.files == nil {
 		mounted, err := k.mount(pod)
 		if err != nil {

@@ -12,6 +12,10 @@ var (
 	FixWhatPodShows   = action("Fix what keeps the Pod from running: kubectl -n %s describe pod %s")
 	RestartForPolicy  = action("Or recreate the Pods with a rolling restart: kubectl quorate restart %s -n %s")
 
+	CorrectValue    = action("Correct or remove %s")
+	SetStorageLimit = action("Set spec.podTemplate.spec.resources.limits.ephemeral-storage to %s or more")
+	RaiseQuota      = action(`Raise the quota: kubectl -n %s patch resourcequota %s -p '{"spec":{"hard":{%s}}}'`)
+
 	MakeRoomAtVolume = action("Make room on node %s, because no other can attach the volume, or lower " +
 		"spec.podTemplate.spec.resources.requests")
 

@@ -24,9 +24,10 @@ const (
 	clusterLabel = "quorate.dev/cluster"
 )
 
-// OfPod returns what keeps a Pod from running, according to the Pod's status; nil if it shows no problem.
+// OfPod returns what keeps a Pod from running, according to the Pod's status; nil if it shows no problem. The
+// containers of an evicted Pod look as if they had crashed, so only WhyEvicted describes it.
 func OfPod(pod *corev1.Pod) *Problem {
-	if pod.DeletionTimestamp != nil || PodReady(pod) {
+	if pod.DeletionTimestamp != nil || PodReady(pod) || WhyEvicted(pod) != "" {
 		return nil
 	}
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {

@@ -26,6 +26,8 @@ type Problem struct {
 	Subject string
 	// Member is the affected member; empty if the problem affects the whole cluster.
 	Member string
+	// Quota is set if the cause is VolumeQuotaExceeded.
+	Quota *QuotaUse
 
 	// Message says what is wrong, in one sentence.
 	Message string

@@ -49,10 +49,18 @@ func OfError(err error) Problem {
 	}
 	for _, r := range refusals {
 		if found := r.words.FindStringSubmatch(message); found != nil {
-			return r.cause.With(detail(r.cause, found[1:]))
+			return ofRefusal(r.cause, found[1:])
 		}
 	}
-	return Failed.With(oneLine(message))
+	return Failed.With(oneLine(message)).Do(invalidValueAdvice(err))
+}
+
+func ofRefusal(cause *Cause, found []string) Problem {
+	p := cause.With(detail(cause, found))
+	if cause == VolumeQuotaExceeded {
+		p.Quota = parseQuotaUse(found[0], found[1], found[2], found[3])
+	}
+	return p
 }
 
 func detail(cause *Cause, found []string) string {

@@ -75,6 +75,18 @@ var (
 		PodNotStarting.Action)
 )
 
+// Evictions by a kubelet.
+var (
+	Evicted = row(Cause{
+		Reason: "Evicted", GracePeriod: applied, Runbook: "pod",
+		Message: "the kubelet evicted the Pod: %s",
+		Action: action("Free that resource on the node, or request what etcd uses in spec.podTemplate.spec.resources, so " +
+			"that other Pods are evicted first"),
+	})
+	StorageLimitExceeded = Evicted.variant(Evicted.Message, NoAction)
+	SizeLimitExceeded    = Evicted.variant(Evicted.Message, action("Raise spec.storage.ephemeral.sizeLimit"))
+)
+
 // Volumes.
 var (
 	StorageClassNotFound = row(Cause{

@@ -39,6 +39,21 @@ var (
 	})
 )
 
+// Settings with which Kubernetes can stop a majority.
+var (
+	StorageLimitTooLow = notice(Cause{
+		Reason:  "StorageLimitTooLow",
+		Message: "the Pods' ephemeral-storage limit of %s, so the kubelets can evict all members at once, with all data",
+	})
+	MajorityNotEvictable = notice(Cause{
+		Reason: "MajorityNotEvictable",
+		Message: "Karpenter is removing the nodes of a majority that has karpenter.sh/do-not-disrupt, and stops these " +
+			"members at once when the NodePool's terminationGracePeriod ends, which %s",
+		Action: action(`Set karpenter.sh/do-not-disrupt to "false" in spec.podTemplate.metadata.annotations, so that ` +
+			"they are evicted one at a time"),
+	})
+)
+
 // Parts of the manifest, or defaults, that are not in effect.
 var (
 	ValuesIgnored   = notice(Cause{Reason: "ValuesIgnored"})

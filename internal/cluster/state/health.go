@@ -2,7 +2,6 @@ package state
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,9 +13,9 @@ import (
 // (server/etcdserver/v3_server.go, maxGapBetweenApplyAndCommitIndex).
 const maxLag = 1000
 
-// wipedMarks are what etcd logs when a sealed member finds no write-ahead log: it asks the peers in its list for the
-// membership, and the list contains only itself (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL).
-var wipedMarks = []string{"cannot fetch cluster info from peer urls"}
+// noPeerMark is what etcd logs when it has no write-ahead log, and no peer in its list tells it the membership
+// (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL). The list of a sealed member contains only itself.
+const noPeerMark = "cannot fetch cluster info from peer urls"
 
 // DiffersFromPeers is what etcd logs when it refuses to start because a peer has different data at the same revision,
 // regardless of which is correct (server/etcdserver/corrupt.go, InitialCheck).
@@ -152,6 +151,8 @@ func (c *Cluster) explainSilence(m *Member) string {
 		return "refuses to start because its volume was wiped, or lacks the WAL"
 	case m.refusesPeers():
 		return "refuses to start because its data differs from a peer's"
+	case !m.Pod.Running && c.foundNoPeer(m):
+		return "is waiting to join: no other member was serving at its last attempt"
 	case !m.Pod.Running && m.findStartProblem() != nil:
 		return "is not running: " + Truncate(m.findStartProblem().Message, maxWaiting)
 	case m.Pod.AwaitsDetach:
@@ -191,9 +192,7 @@ func (m *Member) Wiped() bool {
 	if m.Pod.Ready || (m.Pod.Running && m.Pod.RunningFor > wipedExit) || exits <= m.Pod.SealedAfter {
 		return false
 	}
-	return slices.ContainsFunc(wipedMarks, func(mark string) bool {
-		return strings.Contains(m.Pod.LastExit.Message, mark)
-	})
+	return strings.Contains(m.Pod.LastExit.Message, noPeerMark)
 }
 
 // filterSeriousErrors drops the errors that do not stop a member from serving. Every member reports all active alarms,

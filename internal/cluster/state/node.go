@@ -17,6 +17,8 @@ type Node struct {
 	OutOfService bool
 	// Unschedulable reports whether the node is cordoned, or an autoscaler is about to remove it.
 	Unschedulable bool
+	// Disrupted reports whether that autoscaler is Karpenter.
+	Disrupted bool
 	// Repels reports whether it has a taint that the members do not tolerate, other than those that Kubernetes sets and
 	// removes by itself (node.kubernetes.io/...).
 	Repels bool

@@ -85,6 +85,8 @@ type Pod struct {
 	ImageRefused string
 	// Memory is what its etcd requests and may use.
 	Memory reasons.Memory
+	// StorageLimit is the ephemeral storage, in bytes, above which its kubelet evicts it; 0 if it has no limit.
+	StorageLimit int64
 	// Resize is the status of an in-place change of CPU or memory.
 	Resize Resize
 	IP     string
@@ -105,6 +107,10 @@ type Pod struct {
 	LastWarning string
 	// Finished reports whether its containers have terminated and will not be restarted.
 	Finished bool
+	// Evicted is its kubelet's reason for evicting it; empty if it has not.
+	Evicted string
+	// DoNotDisrupt reports whether it has the annotation that keeps Karpenter from evicting it.
+	DoNotDisrupt bool
 	// Running reports whether the etcd container runs, and RunningFor how long it has at the time of the observation.
 	Running    bool
 	RunningFor time.Duration

@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 
 // Problem returns what keeps the member from serving and may need an administrator; nil if no cause is known.
 func (c *Cluster) Problem(m Member) *reasons.Problem {
-	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy {
+	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy || c.foundNoPeer(&m) {
 		return nil
 	}
 	p := m.findStartProblem()
@@ -112,6 +113,19 @@ func (v *Volume) Problem() *reasons.Problem {
 	default:
 		return new(reasons.VolumeNotProvisioned.With(v.Name + " is waiting for its volume").About(v.Name))
 	}
+}
+
+// foundNoPeer reports whether a new member has exited only because no other member was serving when it tried to join.
+// The kubelet's next attempt succeeds once one is.
+func (c *Cluster) foundNoPeer(m *Member) bool {
+	exit := m.Pod.LastExit
+	if exit == nil || m.Pod.Sealed || !m.NeverAnswered() || !strings.Contains(exit.Message, noPeerMark) ||
+		(m.Pod.Problem != nil && m.Pod.Problem.Cause.Reason != reasons.CrashLoop.Reason) {
+		return false
+	}
+	return !slices.ContainsFunc(c.Members, func(peer Member) bool {
+		return peer.Pod != nil && peer.Pod.Ready && !peer.Pod.Terminating && peer.Pod.RunningSince.Before(exit.At)
+	})
 }
 
 // refusesPeers reports whether etcd refuses to start because its data differs from a peer's.

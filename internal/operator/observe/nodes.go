@@ -128,14 +128,17 @@ func NodeState(node *corev1.Node) state.Node {
 	for _, taint := range node.Spec.Taints {
 		n.OutOfService = n.OutOfService || taint.Key == corev1.TaintNodeOutOfService
 		n.Unschedulable = n.Unschedulable || slices.Contains(listRemovalTaints(), taint.Key)
+		n.Disrupted = n.Disrupted || taint.Key == karpenterTaint || taint.Key == formerKarpenterTaint
 	}
 	return n
 }
 
-// listRemovalTaints returns the taints that autoscalers put on nodes before draining and removing them. Karpenter does
-// not cordon such nodes. It used the second taint before version 1.0.
+// Karpenter does not cordon the nodes that it removes. It used the second taint before version 1.0.
+const karpenterTaint, formerKarpenterTaint = "karpenter.sh/disrupted", "karpenter.sh/disruption"
+
+// listRemovalTaints returns the taints that autoscalers put on nodes before draining and removing them.
 func listRemovalTaints() []string {
-	return []string{"karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"}
+	return []string{karpenterTaint, formerKarpenterTaint, "ToBeDeletedByClusterAutoscaler"}
 }
 
 // runsLinux reports whether the node runs Linux. Members cannot run on Windows nodes.

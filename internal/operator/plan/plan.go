@@ -180,6 +180,9 @@ var rules = []entry{
 
 	// What the user should know.
 	check(placement.CheckCrowdedByDrain),
+	check(placement.CheckDoNotDisrupt),
+	check(space.CheckStorageLimit),
+	hint(repair.CheckRequestedMember),
 	hint(placement.CheckSpread),
 	check(space.CheckHistory),
 	minorHint(space.CheckCompaction),
@@ -207,6 +210,7 @@ var rules = []entry{
 	always(authentication.AwaitSpec),
 	always(slow.ReportMembers),
 	always(deadline.ReportNoProgress), // sees everything that the cluster waits for
+	alwaysCheck(space.CheckEvictions),
 	alwaysCheck(settings.CheckIgnoredInput),
 
 	// What can last for months, and so must not displace any other note.

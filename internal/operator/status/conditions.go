@@ -100,6 +100,8 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and their data is kept"
 	case waking(c):
 		return v1alpha1.ReasonWaking, "the members are starting with their data: " + unhealthy(c)
+	case resuming(c):
+		return v1alpha1.ReasonResuming, "the members are starting with the data on " + restores.ResumesFrom(c)
 	case restores.StopsMembers(c):
 		return v1alpha1.ReasonRestoring,
 			"the members are stopped so that the restored data can replace theirs, as spec.restore asks"
@@ -227,7 +229,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 			return cond
 		}
 	}
-	if Hibernates(c) || waking(c) {
+	if Hibernates(c) || waking(c) || resuming(c) {
 		return degradedWhileStopped(c, d)
 	}
 	failed := func(m state.Member) bool { return m.Health == state.Unhealthy }

@@ -32,8 +32,9 @@ func lingeringBlockers(c *state.Cluster, known reasons.Problems) reasons.Problem
 	return all
 }
 
-// explainMissingQuorum replaces QuorumLost where it would mislead: while the members of a hibernated cluster start,
-// while the only member is defragmented, and while the operator cannot reach them. No other reason is ever replaced.
+// explainMissingQuorum replaces QuorumLost where it would mislead: while the members of a hibernated or recreated
+// cluster start, while the only member is defragmented, and while the operator cannot reach them. No other reason is
+// ever replaced.
 func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.Problems {
 	all := slices.Clone(reported)
 	for i, p := range all {
@@ -41,6 +42,8 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 		case p.Level != reasons.LevelBlocker || p.Reason != v1alpha1.ReasonQuorumLost:
 		case waking(c):
 			all[i].Reason = v1alpha1.ReasonWaking
+		case resuming(c):
+			all[i] = p.ShownAs(v1alpha1.ReasonResuming, available(c).Message)
 		case p.Cause == nil && defragmentsAlone(c):
 			all[i] = p.ShownAs(v1alpha1.ReasonDefragmenting, available(c).Message)
 		case p.Cause == nil && quorumUnknown(c):
@@ -54,6 +57,7 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 // that follows from those, the waits that end at a fixed time, and other histories.
 func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons.Problems {
 	outage := outageProblem(c)
+	joining := state.Names(c.MembersWith(func(m state.Member) bool { return remedy.JoinsInOutage(c, m) }))
 	// A possible cause is reported no later than the outage, whose own advice is only general.
 	inTime := func(p reasons.Problem) reasons.Problem {
 		switch {
@@ -77,7 +81,7 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 		case p.Cause == reasons.AwaitedMember:
 			awaited = append(awaited, p)
 		case p.Cause == reasons.VolumeQuotaExceeded:
-			all = append(all, inTime(p.Then(remedy.FormerVolumesInQuota(c)).Do(remedy.FreeQuotaAdvice(c))))
+			all = append(all, inTime(remedy.ExplainVolumeQuota(c, p)))
 		case p.Reason == v1alpha1.ReasonActionFailed:
 			all = append(all, inTime(p))
 		default:
@@ -85,7 +89,11 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 		}
 	}
 	for _, p := range memberProblems(c, all) {
-		all = append(all, inTime(p))
+		if slices.Contains(joining, p.Member) { // not a possible cause
+			awaited = append(awaited, withNodeGrace(c, p))
+		} else {
+			all = append(all, inTime(p))
+		}
 	}
 	for _, p := range append(helperProblems(c, all), outage, reloadProblem(c, d)) {
 		if p != nil {

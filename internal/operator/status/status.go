@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 )
 
 // Report is what the operator says about a cluster.
@@ -79,12 +81,15 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 }
 
 // origin is unset before the cluster has formed, because a restore may still replace it. A latch that was rebuilt from
-// the volumes does not know it, so the last report stays.
+// the volumes does not know it, and no latch knows of a resume, so the last report stays.
 func origin(c *state.Cluster) *string {
 	switch last := c.Object.Status; {
 	case !c.Formed():
 		return nil
-	case c.Latch.Origin == "" && ptr.Deref(last.ClusterID, "") == metadata.FormatID(c.Latch.ClusterID):
+	case restores.ResumesFrom(c) != "":
+		return new(state.Truncate(describeResume(c, c.Latch.Origin), 2000))
+	case strings.HasPrefix(ptr.Deref(last.Origin, ""), c.Latch.Origin) &&
+		ptr.Deref(last.ClusterID, "") == metadata.FormatID(c.Latch.ClusterID):
 		return last.Origin
 	default:
 		return nilWhenEmpty(state.Truncate(c.Latch.Origin, 2000))

@@ -184,7 +184,7 @@ func TestConditions(t *testing.T) {
 			nil, conditions{"False StartingMember", quorate, "True StartingMember", "False AllMembersHealthy: demo-1 has just started"}},
 		"a member whose Pod is being recreated is not a problem": {
 			statetest.Formed(3).NoPod(1), nil, conditions{
-				"False StartingMember: its Pod was missing", quorate, "True StartingMember: start demo-1: its Pod was missing",
+				"False StartingMember: it restarts with the data on its volume", quorate, "True StartingMember: start demo-1: it restarts",
 				"False AllMembersHealthy: demo-1 has no Pod",
 			}},
 		"a restart that takes too long is a problem": {

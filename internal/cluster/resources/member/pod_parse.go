@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	resourcehelper "k8s.io/component-helpers/resource"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -73,6 +74,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		return state.Pod{}, fmt.Errorf("pod %s/%s: %w", pod.Namespace, pod.Name, r.Err)
 	}
 	readContainer(pod, &p)
+	readEviction(pod, &p)
 	readChange(pod, &p)
 	readAlias(pod, &p)
 	readDrain(pod, &p)
@@ -122,6 +124,14 @@ func readContainer(pod *corev1.Pod, p *state.Pod) {
 		p.Waiting = initializing(pod)
 		p.Initializing = p.Waiting != ReasonContainerCreating
 	}
+}
+
+// readEviction fills in what decides whether the Pod is evicted, and whether it was.
+func readEviction(pod *corev1.Pod, p *state.Pod) {
+	limits := resourcehelper.PodLimits(pod, resourcehelper.PodResourcesOptions{}) // as the kubelet adds them up
+	p.StorageLimit = limits.StorageEphemeral().Value()
+	p.DoNotDisrupt = pod.Annotations[AnnotationDoNotDisrupt] == metadata.True
+	p.Evicted = reasons.WhyEvicted(pod)
 }
 
 // IsFinished reports whether no container of the Pod will be started again, also because its node evicted it.

@@ -99,7 +99,7 @@ func TestPodRoundTrip(t *testing.T) {
 				}})
 			},
 			func(p *state.Pod) {
-				p.Finished, p.Waiting = true, "Evicted: low on disk"
+				p.Finished, p.Waiting, p.Evicted = true, "Evicted: low on disk", "low on disk"
 				p.LastExit = &state.Exit{Code: 137, At: at.Time}
 			},
 		},

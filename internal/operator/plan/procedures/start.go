@@ -56,6 +56,8 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 	switch misplaced := whyAffinityIsOutdated(c, m); {
 	case misplaced != "":
 		return misplaced
+	case p.Finished && p.Evicted != "" && nodes.AdmissionRetryIn(c, *p) == 0:
+		return "the kubelet evicted it (" + p.Evicted + ")"
 	case p.Finished && nodes.AdmissionRetryIn(c, *p) == 0:
 		return "its containers have terminated permanently"
 	case stopped && templates.PodOutdated(c, m):

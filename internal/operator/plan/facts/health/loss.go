@@ -201,6 +201,9 @@ func LossOfStorage(c *state.Cluster, m state.Member) Loss {
 		return Loss{Why: "its Pod was deleted along with its data", certain: true}
 	case c.Ephemeral() && m.Pod != nil && m.Pod.Finished:
 		l := Loss{Why: "its Pod has terminated and its data is lost", certain: true}
+		if m.Pod.Evicted != "" {
+			l.Why = "the kubelet evicted its Pod along with its data (" + m.Pod.Evicted + ")"
+		}
 		if rest := nodes.AdmissionRetryIn(c, *m.Pod); rest > 0 {
 			l.CountsAt = c.Now.Add(rest)
 		}

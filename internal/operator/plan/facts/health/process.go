@@ -51,3 +51,12 @@ func ExitedGracefully(e state.Exit) bool {
 	const terminated = 128 + 15
 	return e.Code == 0 || e.Code == terminated
 }
+
+// killTime is how long after the end of its grace period a Pod may take to disappear.
+const killTime = time.Minute
+
+// OutlivesGracePeriod reports whether the kubelet should have stopped the Pod by now. A process that waits for a hung
+// disk ignores even SIGKILL.
+func OutlivesGracePeriod(c *state.Cluster, p state.Pod) bool {
+	return p.Terminating && !p.GraceEnds.IsZero() && c.Now.Sub(p.GraceEnds) >= killTime
+}

@@ -120,37 +120,3 @@ func SlowAdvice(c *state.Cluster, m state.Member) reasons.Action {
 		return reasons.CheckSlowNetwork.With(m.NodeName(), RequestReplacementWithPlugin(c, m))
 	}
 }
-
-// FormerVolumesInQuota names the PVCs of replaced clusters. They may hold data that the cluster lacks, so no advice
-// deletes them.
-func FormerVolumesInQuota(c *state.Cluster) string {
-	var names []string
-	for _, v := range c.Leftovers.Volumes {
-		if !v.Terminating && c.Latch != nil && state.BaseToken(v.Token) != state.BaseToken(c.Latch.Token) {
-			names = append(names, v.Name)
-		}
-	}
-	if len(names) == 0 {
-		return ""
-	}
-	return "These PVCs hold the data from before a restore or recovery, and count against it: " + state.Abbreviate(names)
-}
-
-// FreeQuotaAdvice is the advice for a ResourceQuota that rejects the PVC of a new member while PVCs of removed members
-// use it up; empty if there are none. The operator deletes those only after the new member has joined. Healthy voters
-// have all of their data, unless an alarm leaves it unclear whose data is correct.
-func FreeQuotaAdvice(c *state.Cluster) reasons.Action {
-	if !c.Etcd.Listed || !c.Formed() || !c.AllVotersHealthy() || len(c.Etcd.Alarms) > 0 {
-		return reasons.NoAction
-	}
-	var names []string
-	for _, v := range c.Leftovers.Volumes {
-		if v.Retired && !v.Rebound() && !v.Terminating && state.BaseToken(v.Token) == state.BaseToken(c.Latch.Token) {
-			names = append(names, v.Name)
-		}
-	}
-	if len(names) == 0 {
-		return reasons.NoAction
-	}
-	return reasons.FreeQuota.With(c.Object.Namespace, strings.Join(names, " "))
-}

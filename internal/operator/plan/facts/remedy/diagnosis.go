@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
@@ -57,6 +58,8 @@ func Diagnose(c *state.Cluster) (shown string, do reasons.Action) {
 // one that has restarted does not even answer.
 func suspicionRank(c *state.Cluster, m state.Member) int {
 	switch p := m.Pod; {
+	case JoinsInOutage(c, m):
+		return -1
 	case p != nil && (m.Process.Hung() || nodes.DescribeIfDown(c, p.Node) != ""):
 		return 3
 	case p == nil || !p.Running || p.Terminating:
@@ -64,6 +67,17 @@ func suspicionRank(c *state.Cluster, m state.Member) int {
 	default:
 		return state.OneIf(!m.Probe.Answered)
 	}
+}
+
+// JoinsInOutage reports whether the member is a learner of a cluster that does not serve. etcd lists no learners then,
+// but a member that was added after the bootstrap gets no vote before it has run. Whatever is wrong with it, it has not
+// caused the outage.
+func JoinsInOutage(c *state.Cluster, m state.Member) bool {
+	if !c.Formed() || c.Etcd.Serving || !m.NeverAnswered() || health.DataMissing(c, m) {
+		return false
+	}
+	return !slices.ContainsFunc(records.LatchMembers(c.Object, *c.Latch),
+		func(first state.Incarnation) bool { return first.MemberID == m.ID })
 }
 
 // describeMember says what is wrong with a member that has a Pod.
@@ -86,6 +100,8 @@ func memberAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	switch {
 	case nodes.DescribeIfDown(c, p.Node) != "":
 		return reasons.BringNodeBack.With(p.Node).And(nodes.DeadNodeAdvice(c, p.Node))
+	case p.Terminating && !health.OutlivesGracePeriod(c, *p):
+		return reasons.NoAction // a normal stop
 	case !p.Running && !p.Terminating, m.Health == state.Healthy:
 		return reasons.DescribePod.With(kubectl, m.Name)
 	case traffic.SlownessExplains(m) && !health.ReplacementRequested(c, m):
@@ -145,11 +161,12 @@ func WhyWouldNotReturn(c *state.Cluster, m state.Member) string {
 // MajorityDown reports whether so many voters are down for a known cause that neither an election nor a restart can
 // restore the quorum. Lost data is not such a cause: it leads to a recovery plan.
 func MajorityDown(c *state.Cluster) bool {
-	voters := c.Voters()
-	mayServe := c.MembersWith(func(m state.Member) bool {
+	voters := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return JoinsInOutage(c, m) })
+	mayServe := 0
+	for _, m := range voters {
 		n, known := c.Nodes[m.NodeName()]
 		down := c.Problem(m) != nil || (known && !n.Ready && m.Pod != nil && m.Pod.Node != "")
-		return !m.Learner && (!down || m.Health != state.Unhealthy || m.Probe.Answered || health.WhyDataLost(c, m) != "")
-	})
-	return len(voters) > 0 && len(mayServe) < quorum.Majority(len(voters))
+		mayServe += state.OneIf(!down || m.Health != state.Unhealthy || m.Probe.Answered || health.WhyDataLost(c, m) != "")
+	}
+	return len(voters) > 0 && mayServe < quorum.Majority(len(voters))
 }

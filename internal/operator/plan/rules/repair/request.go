@@ -27,10 +27,7 @@ func ReportUnmetRequests(w *planner.Planner) {
 		w.Report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a member ID",
 			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, state.MaxQuoted))).
 			Do(reasons.ChooseOrRemove.With(memberIDs(c))))
-	case m == nil:
-		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified,
-			"the annotation "+v1alpha1.AnnotationReplaceMember+" names "+asked+", but no member has this ID now").
-			Suggest(reasons.ChooseMemberToReplace.With(memberIDs(c))))
+	case m == nil: // see CheckRequestedMember
 	case health.LostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
 		w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).
@@ -43,6 +40,17 @@ func ReportUnmetRequests(w *planner.Planner) {
 		w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).
 			Then(fmt.Sprintf("It will be replaced as requested once it is healthy or has not been ready for %s",
 				health.RequestPatience)))
+	}
+}
+
+// CheckRequestedMember notes a request that names no member. So does every request from the removal of its member until
+// the replacement is complete, which is why this is only a hint.
+func CheckRequestedMember(c *state.Cluster, report planner.Reporter) {
+	asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
+	if id, err := metadata.ParseID(asked); err == nil && c.Etcd.Listed && c.MemberByID(id) == nil {
+		report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"the annotation "+v1alpha1.AnnotationReplaceMember+" names "+asked+", but no member has this ID now").
+			Suggest(reasons.ChooseMemberToReplace.With(memberIDs(c))))
 	}
 }
 

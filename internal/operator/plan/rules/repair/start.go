@@ -41,21 +41,26 @@ func StartMissingPods(w *planner.Planner) {
 		}
 	}
 	if len(launches) > 0 && !removesVoterWithoutPod(w) {
-		why := whyStart(w.Cluster, len(launches))
+		why := whyStart(w.Cluster, launches)
 		w.Propose(planner.Revival, steps.StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
 	}
 	awaitMembers(w, awaited)
 }
 
 // whyStart completes both "start demo-1" and the event "Started demo-1".
-func whyStart(c *state.Cluster, members int) string {
+func whyStart(c *state.Cluster, launches []steps.Launch) string {
+	isNew := func(l steps.Launch) bool { return l.First }
 	switch first, _ := restores.FirstStart(c); {
 	case first != "":
 		return "its new volume is ready"
-	case members > 1:
-		return "their Pods were missing"
+	case restores.ResumesFrom(c) != "":
+		return "the cluster resumes from " + restores.ResumesFrom(c)
+	case slices.ContainsFunc(launches, isNew):
+		return "not all voters have run yet"
+	case len(launches) > 1:
+		return "they restart with the data on their volumes"
 	default:
-		return "its Pod was missing"
+		return "it restarts with the data on its volume"
 	}
 }
 

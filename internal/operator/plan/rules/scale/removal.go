@@ -2,11 +2,11 @@ package scale
 
 import (
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -34,7 +34,7 @@ func FinishRemoval(w *planner.Planner) {
 		// The removal is enough: raft ignores the member from now on, even on an unreachable node.
 		n, exists := c.Nodes[p.Node]
 		lacksKubelet := (exists && !n.Ready) || (p.Node != "" && nodes.IsDeleted(c, p.Node))
-		force := lacksKubelet || outlivesGracePeriod(c, p)
+		force := lacksKubelet || health.OutlivesGracePeriod(c, p)
 		if !p.Terminating || (force && !p.Forced) {
 			w.Propose(planner.Cleanup, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member",
 				Force: force}, v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
@@ -87,13 +87,4 @@ func DeleteRetiredVolumes(w *planner.Planner) {
 				"the cluster is healthy without it")
 		}
 	}
-}
-
-// killTime is how long after the end of its grace period a Pod may take to disappear.
-const killTime = time.Minute
-
-// outlivesGracePeriod reports whether the kubelet should have stopped the Pod by now. A process that waits for a hung
-// disk ignores even SIGKILL.
-func outlivesGracePeriod(c *state.Cluster, p state.Pod) bool {
-	return p.Terminating && !p.GraceEnds.IsZero() && c.Now.Sub(p.GraceEnds) >= killTime
 }
