@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,12 +46,13 @@ func (c *cluster) awaitPlaceholder() {
 		if slices.ContainsFunc(obj.Status.Waits, reasons.Due) {
 			c.t.Fatalf("action is required, although an autoscaler would help: %s", framework.ShortStatus(obj))
 		}
-		if !slices.ContainsFunc(c.placeholders(), isLongUnschedulable) {
+		reported := func(w v1alpha1.Wait) bool { return strings.Contains(w.Message, "asks for a node, but") }
+		if !slices.ContainsFunc(obj.Status.Waits, reported) || !slices.ContainsFunc(c.placeholders(), isLongUnschedulable) {
 			return framework.ShortStatus(obj)
 		}
+		c.t.Log(framework.ShortStatus(obj))
 		return ""
 	})
-	c.advises(reasons.AwaitedMember, "asks for a node, but the Pod cannot be scheduled")
 }
 
 func isLongUnschedulable(pod corev1.Pod) bool {
