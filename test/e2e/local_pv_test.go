@@ -33,7 +33,7 @@ func onLocalPVs(t *testing.T, replicas int32) *cluster {
 	w.applyText(fmt.Sprintf(`{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: %s, labels: {test: %[1]s}},
   provisioner: kubernetes.io/no-provisioner, volumeBindingMode: WaitForFirstConsumer}`, w.namespace))
 	for n := range replicas {
-		w.addLocalPV(fmt.Sprint("worker-", n+1))
+		w.addLocalPV(fmt.Sprint("worker-", n%3+1))
 	}
 	c := w.create("demo", spec(replicas, storageClass(w.namespace)))
 	c.ready()

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,7 @@ type admission struct {
 	mirror, injects bool
 	// createsOnly means that the mirror is only applied to new Pods, and deniesPatches that no image changes in place.
 	createsOnly, deniesPatches bool
+	room                       room
 }
 
 // refuses returns how this Pod would be rejected now, or "".
@@ -60,7 +62,7 @@ func (w *world) defaultStorageClass() *string {
 
 // admit is what admission does with an object that is about to be created, also in a dry run.
 func (w *world) admit(obj client.Object) error {
-	if err := meets(w.obstacles.admission, obj); err != nil {
+	if err := cmp.Or(meets(w.obstacles.admission, obj), w.admitToQuota(obj)); err != nil {
 		return err
 	}
 	if pvc, isPVC := obj.(*corev1.PersistentVolumeClaim); isPVC && pvc.Spec.StorageClassName == nil {

@@ -9,7 +9,7 @@ import (
 // admissionActions reject Pods for a while, or let webhooks mutate them. The mutation outlasts the faults.
 func admissionActions(w *world) []action {
 	how := func(r *draws) string { return pick(r, "how", admissionRefusals()) }
-	return []action{
+	return append(roomActions(w), []action{
 		{"Pods are refused for a while", 5, always, func(r *draws) {
 			member := ""
 			if slot := number(r, "slot", -2, 5); slot >= 0 {
@@ -40,5 +40,5 @@ func admissionActions(w *world) []action {
 				w.restartAll()
 			}
 		}},
-	}
+	}...)
 }

@@ -56,6 +56,7 @@ func (w *world) checkPatch(pod *corev1.Pod) {
 	if !known || !state.Running || !t.quorate || w.formed == 0 || !t.lists(state.MemberID) || w.useless(live) {
 		return
 	}
+	w.checkRoomIsKept(pod, t)
 	w.checkForeseen("another image for Pod "+pod.Name, t.members, t.stopped(state.MemberID))
 }
 

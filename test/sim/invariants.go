@@ -178,6 +178,7 @@ func (w *world) checkRestart(pod *corev1.Pod, t truth, member uint64) {
 	if pvcOf(pod) != "" && !leaves && w.admission.refuses(pod) == againstRule {
 		w.fail("Pod %s is deleted, although a policy denies its replacement", pod.Name)
 	}
+	w.checkRoomIsKept(pod, t)
 	after := t.stopped(member)
 	if voters, healthy := standing(after); !quorate(after) && voters > 1 {
 		w.fail("deleting Pod %s breaks the quorum: %d of %d voters would be healthy", pod.Name, healthy, voters)

@@ -88,7 +88,7 @@ func (w *world) endMaintenance() {
 	w.pace = tickLength
 	w.pause(false)
 	w.space.stuck = false
-	w.admission.refusal = ""
+	w.admission.refusal, w.admission.room = "", room{}
 	clear(w.kube.unpullable)
 	for _, pod := range all[*corev1.Pod](w.store) {
 		w.hide(pod, false)

@@ -61,6 +61,11 @@ var (
 		Reason:  "NoPeerAddresses",
 		Message: "members have no stable peer addresses, so joins and restarts may wait for the DNS cache: %s",
 	})
+	EndpointsMissing = notice(Cause{
+		Reason: "EndpointsMissing",
+		Action: action("If clients need those names, make room for one more member: the operator then moves the " +
+			"members back"),
+	})
 	FieldOverridden = notice(Cause{
 		Reason:  "FieldOverridden",
 		Message: "an admission policy or webhook overrides %s, so the operator no longer sets that",

@@ -129,6 +129,8 @@ type Cluster struct {
 	PDB *PDB
 	// KeptInServices is a Pod whose withdrawal from the Services Kubernetes has refused.
 	KeptInServices types.UID
+	// NewMember is the answer to a dry run of one more member, if a provisional decision has asked for it.
+	NewMember *DryRun
 	// Progressed is when the cluster last reached a milestone, was Ready, or had a known cause that requires action.
 	Progressed time.Time
 	// Differences caches comparisons during one decision; nil outside of a decision.

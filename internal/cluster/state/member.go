@@ -117,6 +117,14 @@ func (m Member) Surge() bool {
 	return m.Pod != nil && m.Pod.Surge
 }
 
+// ScaledDown reports whether a scale-down has removed a member from a lower slot, and has kept this one.
+func (m Member) ScaledDown() bool {
+	if m.Volume != nil {
+		return m.Volume.ScaledDown
+	}
+	return m.Pod != nil && m.Pod.ScaledDown
+}
+
 // Probe is what a member answered.
 type Probe struct {
 	// Answered reports whether the member answered at all; the other fields mean nothing otherwise.
@@ -191,6 +199,8 @@ type Volume struct {
 	Retired bool
 	// Surge reports whether the member was added beyond the wanted number of voters.
 	Surge bool
+	// ScaledDown reports whether a scale-down has left the member in a slot beyond that number.
+	ScaledDown bool
 	// PersistentVolume that it is bound to, and the one that it recorded; they differ when a backup tool re-created it.
 	PersistentVolume         string
 	RecordedPersistentVolume string

@@ -53,10 +53,11 @@ type Pod struct {
 	HTTPPort int32
 	// CPULimit is the limit of etcd in millicores; 0 if it has none.
 	CPULimit int64
-	// Started, Retiring and Surge are the records of an ephemeral incarnation; see Volume.
-	Started  bool
-	Retiring bool
-	Surge    bool
+	// Started, Retiring, Surge and ScaledDown are the records of an ephemeral incarnation; see Volume.
+	Started    bool
+	Retiring   bool
+	Surge      bool
+	ScaledDown bool
 	// Defragmentations is recorded here only with ephemeral storage; see Member.Defragmentations.
 	Defragmentations Backoff
 	// VolumeWasNew reports whether no etcd had run on its volume when the Pod was created.

@@ -55,7 +55,7 @@ type Shortage struct {
 	Relapse bool
 }
 
-// DryRun is what Kubernetes would answer if the PVC and the Pod of a lost voter's replacement were created.
+// DryRun is what Kubernetes would answer if the PVC and the Pod of a new member were created.
 type DryRun struct {
 	// Refusal is empty if it accepts both.
 	Refusal string

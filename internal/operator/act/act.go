@@ -135,6 +135,10 @@ func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
 		c.ReplacementDryRun = e.dryRunReplacement(ctx, c, d.NeedsReplacementDryRun)
 		d = plan.Next(c)
 	}
+	if d.NeedsAdmission != nil {
+		c.NewMember = e.admit(ctx, c, *d.NeedsAdmission)
+		d = plan.Next(c)
+	}
 	switch {
 	case d.NeedsLinks:
 		e.Observer.AddLinks(ctx, c)

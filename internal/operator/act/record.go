@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -51,10 +52,16 @@ func updateStart(ctx context.Context, w *writer, _ *state.Cluster, s steps.Updat
 }
 
 func recordSurge(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSurge) error {
-	if s.Volume == "" {
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RecordSurge(p) })
+	mark := func(o client.Object) {
+		member.RecordSurge(o)
+		if s.ScaledDown {
+			member.RecordScaledDown(o)
+		}
 	}
-	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSurge(v) })
+	if s.Volume == "" {
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { mark(p) })
+	}
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { mark(v) })
 }
 
 func recordCompared(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCompared) error {

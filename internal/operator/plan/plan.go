@@ -173,6 +173,7 @@ var rules = []entry{
 	rule(slow.RestartAvoided),        // its clients move to the other members
 	rule(scale.DeleteRetiredVolumes), // volumes of removed members, once they cannot be needed
 	rule(space.DefragmentAtRest),     // never urgent
+	rule(scale.MoveBack),             // needs room for one more member, and so gives way to every restart
 	check(agreement.CheckKeptVolumes),
 	check(recovery.CheckKeptReboundVolumes),
 	check(recovery.CheckGivenUpWrites),

@@ -118,6 +118,7 @@ func TestScale_Relocation_RecordsSurgeMember(t *testing.T) {
 		return voters(3, 0, 1, 2, 3).With(annotated(v1alpha1.AnnotationReplaceMember, id))
 	}
 	marked := func(m *state.Member) { m.Volume.Surge = true }
+	left := func(m *state.Member) { m.Volume.Surge, m.Volume.ScaledDown = true, true }
 	record := func(slot int) steps.Step {
 		return steps.RecordSurge{Member: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
 	}
@@ -132,12 +133,23 @@ func TestScale_Relocation_RecordsSurgeMember(t *testing.T) {
 		"a surge member is relocated back": {
 			cluster: voters(3, 0, 1, 3).Member(3, marked), step: addLearner(2), blocked: []string{"MovingMember of demo-3"},
 		},
-		"also before a scale-down leaves only that member": {cluster: voters(1, 1, 2).Leader(1), step: record(1)},
-		"that scale-down removes the others, not the member that stays": {
-			cluster: voters(1, 1, 2).Leader(1).Member(1, marked), step: retire(2),
-			blocked: []string{"MovingMember of demo-1"},
+		"also before a scale-down leaves only that member": {
+			cluster: voters(1, 1, 2).Leader(1),
+			step:    steps.RecordSurge{Member: "demo-1", Volume: volume(statetest.Formed(4), 1), ScaledDown: true},
 		},
-		"after that scale-down the member is relocated back": {
+		"that scale-down removes the others, not the member that stays": {
+			cluster: voters(1, 1, 2).Leader(1).Member(1, left), step: retire(2),
+		},
+		"after that scale-down the member moves back, if a dry run passes": {
+			cluster: voters(1, 1).Leader(1).Member(1, left).With(func(c *state.Cluster) { c.NewMember = &state.DryRun{} }),
+			step:    addLearner(0),
+		},
+		"a refusal blocks nothing": {
+			cluster: voters(3, 0, 1, 3).Member(3, left).With(func(c *state.Cluster) {
+				c.NewMember = &state.DryRun{Refusal: "ResourceQuota room is exceeded"}
+			}),
+		},
+		"after the scale-down of an earlier release the member is relocated back": {
 			cluster: voters(1, 1).Leader(1).Member(1, marked).With(func(c *state.Cluster) { c.MemberServices = []int{1, 2} }),
 			step:    addLearner(0), blocked: []string{"MovingMember of demo-1"},
 		},

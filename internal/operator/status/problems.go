@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
@@ -131,6 +132,9 @@ func withNodeGrace(c *state.Cluster, p reasons.Problem) reasons.Problem {
 func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
+		if drift.LacksRoom(c, m) {
+			continue // the notice EndpointsMissing has its cause
+		}
 		lingering := slices.DeleteFunc(c.LingeringProblems(m), func(p reasons.Problem) bool { return listed(known, p) })
 		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
 		if p := c.Problem(m); p != nil && (!p.Vague || !exact) {

@@ -219,6 +219,8 @@ type (
 		Member string
 		Volume string
 		PodUID types.UID
+		// ScaledDown means that a scale-down frees that slot, not a relocation.
+		ScaledDown bool
 	}
 	// RecordVolumeVersion records on a volume which version will run on it.
 	RecordVolumeVersion struct{ Volume, Version string }
@@ -242,6 +244,9 @@ type (
 
 func (s ApplyPodMetadata) String() string { return "update the labels of " + s.Member }
 func (s RecordSurge) String() string {
+	if s.ScaledDown {
+		return "record that " + s.Member + " will move to a lower name"
+	}
 	return "record that " + s.Member + " is a temporary extra member"
 }
 func (s RecordVolumeVersion) String() string {

@@ -35,6 +35,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Started:          r.Flag(metadata.AnnotationStarted),
 		Retiring:         r.Flag(metadata.AnnotationRetiring),
 		Surge:            r.Flag(metadata.AnnotationSurge),
+		ScaledDown:       r.Flag(metadata.AnnotationScaledDown),
 		VolumeWasNew:     r.Flag(metadata.AnnotationUnused),
 		Applied:          r.Text(metadata.AnnotationApplied),
 		Trust:            MountedTrust(pod),

@@ -94,6 +94,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		Retiring:                 r.Flag(metadata.AnnotationRetiring),
 		Retired:                  r.Flag(metadata.AnnotationRetired),
 		Surge:                    r.Flag(metadata.AnnotationSurge),
+		ScaledDown:               r.Flag(metadata.AnnotationScaledDown),
 		PersistentVolume:         pvc.Spec.VolumeName,
 		RecordedPersistentVolume: r.Values[metadata.AnnotationVolumeName],
 		Node:                     r.Values[metadata.AnnotationNode],
@@ -190,6 +191,9 @@ func RecordRetiring(pvc *corev1.PersistentVolumeClaim, retiring bool) {
 
 // RecordSurge records on a volume, or on the Pod of an ephemeral member, that it stands in for one in a lower slot.
 func RecordSurge(o metav1.Object) { metadata.SetFlag(o, metadata.AnnotationSurge, true) }
+
+// RecordScaledDown records there that a scale-down is the reason.
+func RecordScaledDown(o metav1.Object) { metadata.SetFlag(o, metadata.AnnotationScaledDown, true) }
 
 // RecordEvidence sets or clears the record that the volume holds corrupt data and is kept after its member is removed.
 func RecordEvidence(pvc *corev1.PersistentVolumeClaim, evidence bool) {

@@ -74,6 +74,10 @@ func TestVolumeRoundTrip(t *testing.T) {
 			func(p *corev1.PersistentVolumeClaim) { RecordVersion(p, "3.6.17") },
 			func(v *state.Volume) { v.Version = "3.6.17" },
 		},
+		"left by a scale-down, as stored": {
+			func(p *corev1.PersistentVolumeClaim) { p.Annotations["quorate.dev/scaled-down"] = "true" },
+			func(v *state.Volume) { v.ScaledDown = true },
+		},
 		"a surge member": {
 			func(p *corev1.PersistentVolumeClaim) { RecordSurge(p) }, func(v *state.Volume) { v.Surge = true },
 		},

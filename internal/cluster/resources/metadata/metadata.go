@@ -116,8 +116,11 @@ const (
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"
 	// AnnotationSurge marks an extra member that was added to stand in for members that are being relocated.
-	AnnotationSurge   = "quorate.dev/surge"
-	AnnotationRetired = "quorate.dev/retired"
+	AnnotationSurge = "quorate.dev/surge"
+	// AnnotationScaledDown marks a member that a scale-down has left in a slot beyond spec.replicas. It comes with
+	// AnnotationSurge, for which earlier releases move the member back.
+	AnnotationScaledDown = "quorate.dev/scaled-down"
+	AnnotationRetired    = "quorate.dev/retired"
 	// AnnotationEvidence marks a PVC whose data is corrupt or crashed etcd. The PVC is kept for investigation.
 	AnnotationEvidence = "quorate.dev/evidence"
 	// AnnotationDiverged marks such a PVC whose member may have acknowledged writes that the others lack.

@@ -49,6 +49,9 @@ type Signals struct {
 	// NeedsReplacementDryRun means that the decision is provisional: it assumes that Kubernetes accepts one of these new
 	// members, and has to be made again with Cluster.ReplacementDryRun.
 	NeedsReplacementDryRun []steps.Launch
+	// NeedsAdmission means that the decision is provisional: it has to be made again with Cluster.NewMember, the answer
+	// to a dry run of this member.
+	NeedsAdmission *steps.Launch
 	// AwaitsEtcd means that the operator is waiting for something that etcd does by itself, and that no event signals.
 	AwaitsEtcd bool
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/leadership"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
@@ -116,18 +117,20 @@ func retireStep(c *state.Cluster, m state.Member) steps.Retire {
 
 // surgeRecord is the record that is made before a removal that leaves as many voters as wanted, one of them in a slot
 // beyond: it stands in for the one that is left, and is relocated back. It may have been added for another reason,
-// before the wanted number was edited. Nil when there is nothing to record.
+// before the wanted number was edited. A learner's removal counts too: it was to replace a voter that a repair has
+// removed. Nil when there is nothing to record.
 func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 	voters := c.Voters()
-	if leaving.Learner || len(voters) != c.Replicas()+1 {
+	if len(voters)-state.OneIf(!leaving.Learner) != c.Replicas() {
 		return nil
 	}
+	relocated := leaving.Health == state.Healthy && drift.NeedOf(c, leaving).Treatment == drift.Relocated
 	for _, m := range voters {
 		hasStorage := m.Volume != nil || (m.Pod != nil && c.Ephemeral())
 		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || !hasStorage {
 			continue
 		}
-		r := steps.RecordSurge{Member: m.Name, Volume: m.VolumeName()}
+		r := steps.RecordSurge{Member: m.Name, Volume: m.VolumeName(), ScaledDown: !relocated}
 		if c.Ephemeral() {
 			r.PodUID = m.Pod.UID
 		}
@@ -151,10 +154,11 @@ func otherTerminatingVoter(c *state.Cluster, leaving state.Member) string {
 	return ""
 }
 
-// CancelUnwantedRemovals withdraws the record of removals that are no longer wanted.
+// CancelUnwantedRemovals withdraws the record of removals that are no longer wanted. A later rule decides about a
+// learner that lacks room.
 func CancelUnwantedRemovals(w *planner.Planner, wanted uint64) {
 	for _, m := range w.Cluster.Members {
-		if !m.Listed || !m.Retiring() || m.ID == wanted {
+		if !m.Listed || !m.Retiring() || m.ID == wanted || drift.LacksRoom(w.Cluster, m) {
 			continue
 		}
 		r := steps.Resume{Name: m.Name, Volume: m.VolumeName()}

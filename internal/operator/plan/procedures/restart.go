@@ -37,8 +37,8 @@ func RestartMember(w *planner.Planner, m state.Member, activity, why string) {
 	w.Propose(planner.Membership, step, activity, why)
 }
 
-// MayInterrupt reports whether a voter may be stopped now to start again: it is permitted, announced to Kubernetes, and
-// the member does not lead. What is missing is proposed or waited for.
+// MayInterrupt reports whether a voter may be stopped now to start again: it is permitted, announced to Kubernetes, the
+// member does not lead, and no move back waits for its room. What is missing is proposed or waited for.
 func MayInterrupt(w *planner.Planner, m state.Member, activity, why string) bool {
 	c := w.Cluster
 	if !MayStop(w, m, quorum.Stop, activity, why) {
@@ -51,6 +51,11 @@ func MayInterrupt(w *planner.Planner, m state.Member, activity, why string) bool
 		return false
 	}
 	w.PDB.ProtectAll = true
+	if l := c.Learner(); l != nil && drift.AwaitsNode(c, *l) { // scale.MoveBack removes it
+		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).
+			Then("First, learner " + l.Name + " is removed, so that it cannot take the room of " + m.Name))
+		return false
+	}
 	if voters := c.VoterCount(); voters > 1 && !PDBProtects(c, voters) {
 		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).
 			Then("This continues once " + PDBObservedText(voters)).Blocking(planner.Membership))

@@ -281,9 +281,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) Need {
 
 // surgeNeed relocates the member in the surge slot back to a free slot.
 func surgeNeed(c *state.Cluster, m state.Member) Need {
-	l := c.Learner()
-	returning := l != nil && l.Slot < c.Replicas()
-	if _, vacant := VacantSlot(c); !health.InSurgeSlot(c, m) || (!returning && !vacant) {
+	if !health.InSurgeSlot(c, m) || !hasLowSlot(c) {
 		return Need{}
 	}
 	return Need{

@@ -35,6 +35,23 @@ func MembersToRelocate(c *state.Cluster) []state.Member {
 	return list
 }
 
+// ReplacedVoter is the voter that must be relocated, and can leave because there is one more than desired; nil if there
+// is none. SurplusVoter then chooses who leaves.
+//
+// Invariant: a scale-down removes its dead voters first. Only a member that was added for a relocation waits for them.
+func ReplacedVoter(c *state.Cluster) *state.Member {
+	leaving := MembersToRelocate(c)
+	if len(leaving) == 0 || health.InSurgeSlot(c, leaving[0]) || c.VoterCount() != VoterGoal(c) {
+		return nil
+	}
+	voters := c.Voters()
+	hasStandIn := slices.ContainsFunc(voters, func(m state.Member) bool { return health.InSurgeSlot(c, m) })
+	if !hasStandIn && SurplusVoter(c, voters).Health == state.Unhealthy {
+		return nil
+	}
+	return &leaving[0]
+}
+
 // SurplusVoter chooses the voter to remove, in this order: an unhealthy one (preferably not one that is just starting),
 // one whose removal has begun, one that must be relocated anyway, the one with the highest slot. Unknown health does
 // not count as unhealthy.

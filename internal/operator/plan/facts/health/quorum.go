@@ -71,8 +71,11 @@ func OutvotedAdvice(c *state.Cluster) reasons.Action {
 	return reasons.SaveSnapshotWhileOutvoted.With(name)
 }
 
-// InSurgeSlot reports whether the member was added in the surge slot, and stands in for another.
-func InSurgeSlot(c *state.Cluster, m state.Member) bool { return m.Surge() && m.Slot >= c.Replicas() }
+// MustMoveDown reports whether the member is in a slot beyond spec.replicas, and must move to a lower one.
+func MustMoveDown(c *state.Cluster, m state.Member) bool { return m.Surge() && m.Slot >= c.Replicas() }
+
+// InSurgeSlot reports whether a relocation is the reason, and not a scale-down: the member stands in for another.
+func InSurgeSlot(c *state.Cluster, m state.Member) bool { return MustMoveDown(c, m) && !m.ScaledDown() }
 
 // LacksFormerVoter reports whether the cluster lacks a voter that it had. Its Service is kept until the cluster is
 // whole.

@@ -33,7 +33,7 @@ func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 	}
 	if c.Latch != nil {
 		in.Generation, in.Token, in.Size = c.Latch.Generation, c.Latch.Token, c.Latch.Size
-		if isBootstrapMember(c, m) {
+		if IsBootstrapMember(c, m) {
 			in.BootstrapList = c.Latch.InitialCluster
 		}
 	}
@@ -62,8 +62,8 @@ func SetSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 	}
 }
 
-// isBootstrapMember reports whether the member is one of those that the bootstrap started, not one that joined later.
-func isBootstrapMember(c *state.Cluster, m state.Member) bool {
+// IsBootstrapMember reports whether the member is one of those that the bootstrap started, not one that joined later.
+func IsBootstrapMember(c *state.Cluster, m state.Member) bool {
 	return c.Latch.Token != "" &&
 		etcdid.BootstrapMemberID(records.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
 }
@@ -103,7 +103,7 @@ func StartOptions(c *state.Cluster, m state.Member) state.Start {
 	case m.Started || m.RecordedStarted():
 		s.Existing, s.Sealed = true, true
 		s.InitialCluster = state.InitialCluster([]state.InitialMember{initialMember(c, m)})
-	case isBootstrapMember(c, m):
+	case IsBootstrapMember(c, m):
 		s.InitialCluster = c.Latch.InitialCluster
 	default:
 		s.Existing = true

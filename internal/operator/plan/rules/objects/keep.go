@@ -61,7 +61,7 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 // noMemberRelocates reports whether no member is about to be replaced or relocated: its Service, whose address clients
 // know, stays meanwhile.
 func noMemberRelocates(c *state.Cluster) bool {
-	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.InSurgeSlot(c, m) })
+	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.MustMoveDown(c, m) })
 	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
 }
 

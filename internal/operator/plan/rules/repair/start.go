@@ -37,14 +37,29 @@ func StartMissingPods(w *planner.Planner) {
 			}
 			m.Reason = message
 			awaited = append(awaited, m)
+		case yields:
+			freeRoom(w, m)
 		case serves, leaves:
 		}
 	}
-	if len(launches) > 0 && !removesVoterWithoutPod(w) {
+	if len(launches) > 0 && !scaleDownGoesFirst(w) {
 		why := whyStart(w.Cluster, launches)
 		w.Propose(planner.Revival, steps.StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
 	}
 	awaitMembers(w, awaited)
+}
+
+// freeRoom deletes the learner's Pod while a voter has no node. The only voter's Pod may be gone before the operator
+// can remove the learner, which would then keep its place for good. Invariant: the learner has no vote, and its volume
+// stays.
+func freeRoom(w *planner.Planner, learner state.Member) {
+	unplaced := w.Cluster.MembersWith(func(m state.Member) bool {
+		return m.ID != learner.ID && (m.Pod == nil || m.Pod.Node == "")
+	})
+	if p := learner.Pod; p != nil && !p.Terminating && len(unplaced) > 0 {
+		why := "it cannot join without a quorum, and could take the room of " + state.JoinNames(unplaced)
+		w.Propose(planner.Revival, steps.DeletePod{Name: p.Name, UID: p.UID, Why: why}, v1alpha1.ReasonStartingMember, why)
+	}
 }
 
 // whyStart completes both "start demo-1" and the event "Started demo-1".
@@ -75,11 +90,15 @@ const (
 	waits
 	// leaves: it is about to be removed, and not started before.
 	leaves
+	// yields: it is a learner that cannot join now, and must leave its room to the voters.
+	yields
 )
 
 // stageOf returns the voter's stage, and what it is waiting for.
 func stageOf(w *planner.Planner, m state.Member) (stage, string) {
 	switch c, p := w.Cluster, m.Pod; {
+	case drift.JoinsWithoutQuorum(c, m):
+		return yields, ""
 	case p != nil && p.Terminating:
 		return waits, m.Reason + nodes.DescribeIfDown(c, p.Node)
 	case p != nil && m.Health != state.Healthy:
@@ -139,16 +158,17 @@ func aboutToBeRemoved(w *planner.Planner, m state.Member) bool {
 		health.ProjectQuorum(w.Cluster, quorum.Remove, m.ID).Allowed
 }
 
-// removesVoterWithoutPod reports whether scaling down is about to remove a voter that has no Pod. Creating its Pod may
-// be rejected for a long time, for example by a quota, and must not block the removal.
-func removesVoterWithoutPod(w *planner.Planner) bool {
+// scaleDownGoesFirst reports whether scaling down is about to remove a voter that has no Pod, or any voter while Pods
+// are refused. Creating a Pod may be rejected for a long time, for example by a quota, and must not block the removal.
+func scaleDownGoesFirst(w *planner.Planner) bool {
 	c := w.Cluster
 	voters := c.Voters()
-	if !c.Etcd.Listed || len(voters) <= drift.VoterGoal(c) || w.Forbids(planner.Membership) {
+	if !c.Etcd.Listed || len(voters) <= c.Replicas() || drift.ReplacedVoter(c) != nil || w.Forbids(planner.Membership) {
 		return false
 	}
 	victim := drift.SurplusVoter(c, voters)
-	return victim.Pod == nil && health.ProjectQuorum(c, quorum.Remove, victim.ID).Allowed
+	startIsFutile := victim.Pod == nil || templates.PodRefusal(c) != nil
+	return startIsFutile && health.ProjectQuorum(c, quorum.Remove, victim.ID).Allowed
 }
 
 // correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong

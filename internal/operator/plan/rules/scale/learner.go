@@ -39,10 +39,11 @@ func AdvanceLearner(w *planner.Planner) {
 		return
 	}
 	if why := learnerUnwanted(c, *l); why != "" {
-		procedures.RemoveMember(w, *l, v1alpha1.ReasonScalingDown, why)
-		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why).Of(l.Name).
-			Blocking(planner.Membership))
+		removeLearner(w, *l, why)
 		return
+	}
+	if drift.LacksRoom(c, *l) {
+		return // MoveBack reports or removes it
 	}
 	procedures.CancelUnwantedRemovals(w, 0)
 	w.PDB.Promoting = health.Promotable(c, l.Pod) || justBegan(l.Pod)
@@ -60,13 +61,19 @@ func AdvanceLearner(w *planner.Planner) {
 	}
 }
 
+func removeLearner(w *planner.Planner, l state.Member, why string) {
+	procedures.RemoveMember(w, l, v1alpha1.ReasonScalingDown, why)
+	w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why).Of(l.Name).
+		Blocking(planner.Membership))
+}
+
 // joinPoll is the shortest interval at which a learner is checked until it serves. It grows to planner.PollInterval.
 const joinPoll = 100 * time.Millisecond
 
 // learnerUnwanted says why a learner is not wanted; empty when it is.
 func learnerUnwanted(c *state.Cluster, l state.Member) string {
-	if voters := c.VoterCount(); voters >= drift.VoterGoal(c) && !relocatingMemberUnhealthy(c) {
-		return fmt.Sprintf("etcd has %s already", state.Count(voters, "voter"))
+	if why := whySurplus(c, l); why != "" {
+		return why
 	}
 	if c.Hibernated() && l.Health != state.Healthy {
 		return "spec.hibernated is set, and it is not in sync yet"
@@ -87,6 +94,18 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 		return "it is not running, and the spec has changed"
 	}
 	return health.WhyLost(c, l)
+}
+
+// whySurplus says why the cluster has no place for the learner; empty when it has.
+func whySurplus(c *state.Cluster, l state.Member) string {
+	switch voters := c.VoterCount(); {
+	case voters < drift.VoterGoal(c), relocatingMemberUnhealthy(c):
+		return ""
+	case drift.MovesBack(c) && l.Slot < c.Replicas():
+		return whyMoveBackStops(c, l)
+	default:
+		return fmt.Sprintf("etcd has %s already", state.Count(voters, "voter"))
+	}
 }
 
 // snapshotPatience is how long one snapshot may be on its way without arriving. A dial to a stale address fails sooner.
@@ -113,7 +132,7 @@ func countStarvedLearners(w *planner.Planner) {
 		return
 	}
 	switch l, b := c.Learner(), c.Latch.Learners; {
-	case l == nil && b.Count > 0 && c.VoterCount() >= drift.VoterGoal(c):
+	case l == nil && b.Count > 0 && c.VoterCount() >= drift.VoterGoal(c) && !drift.MovesBack(c):
 		w.Ensure(steps.RecordLearners{})
 	case l != nil && starvedOfSnapshot(c, *l) && b.Count < attempts:
 		if id := metadata.FormatID(l.ID); !b.Targets(id) && b.Allows(c.Now, time.Minute, id) {

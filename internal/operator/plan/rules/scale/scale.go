@@ -59,10 +59,10 @@ func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
 	return 0
 }
 
-// slotInPlaceOf is the slot of the member that is added for a relocated one. One that leaves the surge slot goes back
-// to a slot that was left.
+// slotInPlaceOf is the slot of the member that is added for a relocated one. One that leaves a slot beyond
+// spec.replicas goes back to a slot that was left.
 func slotInPlaceOf(c *state.Cluster, m state.Member) int {
-	if slot, vacant := drift.VacantSlot(c); vacant && health.InSurgeSlot(c, m) {
+	if slot, vacant := drift.VacantSlot(c); vacant && health.MustMoveDown(c, m) {
 		return slot
 	}
 	return c.FreeSlot()
@@ -80,10 +80,9 @@ func Down(w *planner.Planner) {
 		procedures.CancelUnwantedRemovals(w, 0)
 		return
 	}
-	if leaving := drift.MembersToRelocate(c); len(leaving) > 0 && !health.InSurgeSlot(c, leaving[0]) &&
-		len(voters) == drift.VoterGoal(c) {
-		procedures.CancelUnwantedRemovals(w, leaving[0].ID)
-		removeRelocated(w, leaving[0])
+	if leaving := drift.ReplacedVoter(c); leaving != nil {
+		procedures.CancelUnwantedRemovals(w, leaving.ID)
+		removeRelocated(w, *leaving)
 		return
 	}
 	why := state.SizeMismatch(c)

@@ -175,7 +175,7 @@ func drainAndDefragment(w *planner.Planner, m state.Member) {
 func atRest(w *planner.Planner) bool {
 	c := w.Cluster
 	ready := !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating
+		return !drift.LacksRoom(c, m) && (m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating)
 	})
 	return w.Idle() && !w.Forbids(planner.Everything) && ready && c.Formed() && c.Etcd.Serving && c.Etcd.Listed &&
 		c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !sizing.VolumesGrowing(c) && len(c.Uncompared()) == 0

@@ -1,0 +1,118 @@
+package scale
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// MoveBack adds a member in a low slot that a scale-down has left empty. Down then removes the highest one. Without
+// room for that member it only reports a notice, so the cluster is Ready.
+//
+// Invariant: its learner is not pending while the operator restarts a voter, whose node or quota it would take.
+func MoveBack(w *planner.Planner) {
+	c := w.Cluster
+	if !drift.MovesBack(c) {
+		return
+	}
+	switch l := c.Learner(); {
+	case l == nil:
+		beginMoveBack(w)
+	case l.Pod == nil:
+		askAdmission(w, *l)
+	case !drift.LacksRoom(c, *l):
+	case membersMustChange(w):
+		removeLearner(w, *l, "it has no node, and the voters must be changed first")
+	default:
+		p := missingNames(c, l.Name+" "+l.Reason)
+		if cause := c.Problem(*l); cause != nil && cause.Reason == reasons.NoFreeVolume.Reason {
+			p = p.Do(p.Advice().And(cause.Advice())) // it names the volumes that the removed members have released
+		}
+		w.Report(p)
+	}
+}
+
+// beginMoveBack adds the learner, unless Kubernetes would refuse its Pod or its PVC.
+func beginMoveBack(w *planner.Planner) {
+	c := w.Cluster
+	slot, _ := drift.VacantSlot(c)
+	// Any ID will do for the dry run, because etcd has not assigned one yet.
+	joiner := state.Member{Slot: slot, Name: metadata.MemberName(c.Object.Name, slot), ID: 1, Learner: true}
+	want := "a member will move to the name " + joiner.Name + ", which the scale-down has left unused"
+	switch {
+	case w.Step() != nil, w.Forbids(planner.Membership), votersDown(c) != "", membersMustChange(w):
+		if w.Idle() {
+			w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, want).Then("The voters must be changed first"))
+		}
+	case c.NewMember == nil:
+		askAdmission(w, joiner)
+	case c.NewMember.Refuses():
+		w.Report(missingNames(c, c.NewMember.Refusal))
+	default:
+		addLearner(w, slot, v1alpha1.ReasonMovingMember, want)
+	}
+}
+
+func askAdmission(w *planner.Planner, m state.Member) {
+	if w.Cluster.NewMember == nil {
+		w.Signals.NeedsAdmission = new(launch.Prepare(w.Cluster, m))
+	}
+}
+
+// membersMustChange reports whether a voter is about to be restarted, or the minor version is changing, which no
+// learner may be part of. A rollout that cannot continue does not count, because it may wait for days.
+func membersMustChange(w *planner.Planner) bool {
+	c := w.Cluster
+	next, changing := drift.NextToChange(c)
+	rollsOut := len(changing) > 0 && remedy.WhyWouldNotReturn(c, next) == ""
+	changesMinor := w.WaitsFor(v1alpha1.ReasonUpgrading) || w.WaitsFor(v1alpha1.ReasonDowngrading) ||
+		releases.Minor(c.Latch.Version) != releases.Minor(versions.LowestRunning(c))
+	return w.PDB.ProtectAll || rollsOut || changesMinor
+}
+
+// whyMoveBackStops says why the learner of a move back must be removed before anything else; empty if it need not.
+//
+// Invariant: a voter that has stopped, for any reason, gets its room back.
+func whyMoveBackStops(c *state.Cluster, l state.Member) string {
+	if down := votersDown(c); down != "" && l.Health != state.Healthy {
+		return "it could take the room of " + down
+	}
+	if l.Pod == nil && c.NewMember.Refuses() {
+		return "Kubernetes refuses its Pod or its PVC"
+	}
+	return ""
+}
+
+// votersDown names the voters that may need a new Pod, or are waiting for a node.
+func votersDown(c *state.Cluster) string {
+	return state.JoinNames(slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+		return m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung()
+	}))
+}
+
+// missingNames names the endpoints that have no voter, and what keeps them from getting one.
+func missingNames(c *state.Cluster, obstacle string) reasons.Problem {
+	var missing []string
+	for slot := range c.Replicas() {
+		if !slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return m.Slot == slot }) {
+			missing = append(missing, metadata.MemberName(c.Object.Name, slot))
+		}
+	}
+	what := "no member serves " + strings.Join(missing, " or ")
+	if health.HasStandIn(c) {
+		what = state.JoinNames(c.Voters()) + " serves in place of " + missing[0]
+	}
+	return reasons.EndpointsMissing.With(what + " since the scale-down, because there is no room for a new one: " +
+		state.Truncate(obstacle, state.MaxMessage/2)).About(strings.Join(missing, ", "))
+}
