@@ -86,6 +86,11 @@ type EtcdClusterStatus struct {
 	// +optional
 	Users *UsersStatus `json:"users,omitempty"`
 
+	// reclaimPolicy is Delete while deleting the EtcdCluster would delete its PVCs, and unset otherwise. After a change
+	// to Retain, it stays until the operator has released them. An admission policy refuses the deletion meanwhile.
+	// +optional
+	ReclaimPolicy *ReclaimPolicy `json:"reclaimPolicy,omitempty"`
+
 	// archive is the name of an EtcdArchive that backs up this cluster. It stays after the last one is deleted, and the
 	// cluster then reports ArchiveMissing.
 	// +optional

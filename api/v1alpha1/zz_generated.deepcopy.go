@@ -1193,6 +1193,11 @@ func (in *EtcdClusterStatus) DeepCopyInto(out *EtcdClusterStatus) {
 		*out = new(UsersStatus)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.ReclaimPolicy != nil {
+		in, out := &in.ReclaimPolicy, &out.ReclaimPolicy
+		*out = new(ReclaimPolicy)
+		**out = **in
+	}
 	if in.Archive != nil {
 		in, out := &in.Archive, &out.Archive
 		*out = new(string)

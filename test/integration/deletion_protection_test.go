@@ -57,3 +57,57 @@ func TestDeletionProtection(t *testing.T) {
 	eventually(t, "a terminating namespace can be emptied", func(ctx context.Context) bool { return deleteAll(ctx) == nil })
 	absent(t, protected)
 }
+
+func TestDeletionAfterRetain(t *testing.T) {
+	installPolicies(t)
+	namespace := newNamespace(t)
+	patch := func(c client.Object, text string) {
+		t.Helper()
+		if err := server.Client.Patch(t.Context(), c, client.RawPatch(types.MergePatchType, []byte(text))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	record := func(c client.Object, policy string) {
+		t.Helper()
+		text := []byte(`{"status":{"reclaimPolicy":` + policy + `}}`)
+		if err := server.Client.Status().Patch(t.Context(), c, client.RawPatch(types.MergePatchType, text)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c := createCluster(t, namespace, "demo", `{storage: {reclaimPolicy: Retain}}`)
+	record(c, `"Delete"`)
+	eventually(t, "the policy is in effect", func(ctx context.Context) bool {
+		return server.Client.Delete(ctx, c, client.DryRunAll) != nil
+	})
+	for _, row := range []struct {
+		name, spec, status string
+		cascade            metav1.DeletionPropagation
+		refused            bool
+	}{
+		{"the operator has not seen the edit", `"Retain"`, `"Delete"`, metav1.DeletePropagationBackground, true},
+		{"the field was removed, which means Retain", `null`, `"Delete"`, metav1.DeletePropagationForeground, true},
+		{"orphaning keeps the PVCs", `"Retain"`, `"Delete"`, metav1.DeletePropagationOrphan, false},
+		{"the edit was reverted", `"Delete"`, `"Delete"`, metav1.DeletePropagationBackground, false},
+		{"the PVCs are released, or the operator is older", `"Retain"`, `null`, metav1.DeletePropagationBackground, false},
+	} {
+		patch(c, `{"spec":{"storage":{"reclaimPolicy":`+row.spec+`}}}`)
+		record(c, row.status)
+		err := server.Client.Delete(t.Context(), c, client.DryRunAll, client.PropagationPolicy(row.cascade))
+		if refused := apierrors.IsForbidden(err) && strings.Contains(err.Error(), "Retry"); refused != row.refused || (err != nil) != refused {
+			t.Errorf("%s: got %v, want a refusal: %t", row.name, err, row.refused)
+		}
+	}
+
+	record(c, `"Delete"`)
+	deleteAll := func(ctx context.Context) error {
+		return server.Client.DeleteAllOf(ctx, &v1alpha1.EtcdCluster{}, client.InNamespace(namespace))
+	}
+	if err := deleteAll(t.Context()); !apierrors.IsForbidden(err) {
+		t.Errorf("deleting all clusters: got %v, want Forbidden", err)
+	}
+	if err := server.Client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "a terminating namespace can be emptied", func(ctx context.Context) bool { return deleteAll(ctx) == nil })
+	absent(t, c)
+}

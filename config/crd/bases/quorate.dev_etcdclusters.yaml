@@ -5007,6 +5007,14 @@ spec:
                 maxItems: 20
                 type: array
                 x-kubernetes-list-type: atomic
+              reclaimPolicy:
+                description: |-
+                  reclaimPolicy is Delete while deleting the EtcdCluster would delete its PVCs, and unset otherwise. After a change
+                  to Retain, it stays until the operator has released them. An admission policy refuses the deletion meanwhile.
+                enum:
+                - Retain
+                - Delete
+                type: string
               replicas:
                 description: replicas is the number of voting members in etcd's member
                   list.
@@ -5300,7 +5308,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 15
+        title: EtcdCluster, schema revision 16
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

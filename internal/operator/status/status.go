@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
 )
 
 // Report is what the operator says about a cluster.
@@ -76,8 +77,18 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 		setMembership(s, c)
 	}
 	s.Leader, s.Archive = nilWhenEmpty(c.LeaderName()), lastArchive(c)
+	s.ReclaimPolicy = reclaimPolicy(c)
 	s.Members = withVanished(c, members(c))
 	quorumStatus(s, c)
+}
+
+// reclaimPolicy is the record that the admission policy in config/crd/policy compares with the spec.
+// Invariant: after a change to Retain, it says Delete until no volume or record is seen to have the owner reference.
+func reclaimPolicy(c *state.Cluster) *v1alpha1.ReclaimPolicy {
+	if c.Ephemeral() || (!procedures.ClusterOwnsData(c) && !procedures.DataIsOwned(c)) {
+		return nil
+	}
+	return new(v1alpha1.ReclaimDelete)
 }
 
 // origin is unset before the cluster has formed, because a restore may still replace it. A latch that was rebuilt from

@@ -666,6 +666,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.Happening
           elementRelationship: atomic
+    - name: reclaimPolicy
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ReclaimPolicy
     - name: replicas
       type:
         scalar: numeric

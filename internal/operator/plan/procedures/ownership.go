@@ -32,9 +32,25 @@ func OwnersDiffer(c *state.Cluster) bool {
 	if ClusterOwnsData(c) {
 		want = c.Object.UID
 	}
-	return (c.Latch != nil && c.Latch.Owner != want) ||
-		slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.Owner != want }) ||
-		slices.ContainsFunc(AllVolumes(c), func(v state.Volume) bool { return v.Owner != want })
+	return slices.ContainsFunc(dataOwners(c), func(owner types.UID) bool { return owner != want })
+}
+
+// DataIsOwned reports whether Kubernetes would delete a volume or a record with the EtcdCluster.
+func DataIsOwned(c *state.Cluster) bool { return slices.Contains(dataOwners(c), c.Object.UID) }
+
+// dataOwners has the owner of each volume and record; an empty UID if it has none.
+func dataOwners(c *state.Cluster) []types.UID {
+	var owners []types.UID
+	if c.Latch != nil {
+		owners = append(owners, c.Latch.Owner)
+	}
+	for _, r := range c.Reseeds {
+		owners = append(owners, r.Owner)
+	}
+	for _, v := range AllVolumes(c) {
+		owners = append(owners, v.Owner)
+	}
+	return owners
 }
 
 // AllVolumes returns the members' volumes and the leftover ones.

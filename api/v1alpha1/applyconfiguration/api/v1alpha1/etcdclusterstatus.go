@@ -48,6 +48,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
 	// users lists the EtcdUsers whose access differs from what they request or are permitted. Unset if there are none.
 	Users *UsersStatusApplyConfiguration `json:"users,omitempty"`
+	// reclaimPolicy is Delete while deleting the EtcdCluster would delete its PVCs, and unset otherwise. After a change
+	// to Retain, it stays until the operator has released them. An admission policy refuses the deletion meanwhile.
+	ReclaimPolicy *apiv1alpha1.ReclaimPolicy `json:"reclaimPolicy,omitempty"`
 	// archive is the name of an EtcdArchive that backs up this cluster. It stays after the last one is deleted, and the
 	// cluster then reports ArchiveMissing.
 	Archive *string `json:"archive,omitempty"`
@@ -208,6 +211,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithAuthentication(value apiv1alph
 // If called multiple times, the Users field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithUsers(value *UsersStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Users = value
+	return b
+}
+
+// WithReclaimPolicy sets the ReclaimPolicy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ReclaimPolicy field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithReclaimPolicy(value apiv1alpha1.ReclaimPolicy) *EtcdClusterStatusApplyConfiguration {
+	b.ReclaimPolicy = &value
 	return b
 }
 
