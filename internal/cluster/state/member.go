@@ -191,6 +191,8 @@ type Volume struct {
 	PeerURL string
 	// Started reports whether the member was seen running on it. From then on it must never start empty.
 	Started bool
+	// Unused reports whether etcd had never run on it when the operator deleted its last Pod, or that Pod was refused.
+	Unused bool
 	// Authentication is the jobs.InitialAuthentication that a restore or recovery gave the database.
 	Authentication string
 	// Retiring is recorded before the member's removal is sent.

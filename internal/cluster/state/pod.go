@@ -185,6 +185,9 @@ type Exit struct {
 	At      time.Time
 	// OOMKilled reports whether it ran out of memory.
 	OOMKilled bool
+	// Presumed means that the kubelet found no container when the Pod ended, and had not seen one before. It reports
+	// that as an exit, although the container may never have been created.
+	Presumed bool
 }
 
 // OOMKill is a time at which etcd ran out of memory, and the memory that it had.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -145,9 +146,22 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 		}
 	}
 	if err := w.create(ctx, launchedPod(w.cluster, l)); err != nil {
-		return created, ownedByOther(ctx, w, err, &corev1.Pod{}, metadata.MemberName(w.cluster.Name, l.Incarnation.Slot))
+		err = ownedByOther(ctx, w, err, &corev1.Pod{}, metadata.MemberName(w.cluster.Name, l.Incarnation.Slot))
+		keepUnused(ctx, w, l, err)
+		return created, err
 	}
 	return true, nil
+}
+
+// keepUnused records that a member of the bootstrap has still not run, if its Pod was certainly not created. A policy
+// may refuse its image, and the user may then choose another minor version. Without the record, that version waits.
+func keepUnused(ctx context.Context, w *writer, l steps.Launch, failure error) {
+	if !rejected(failure) || l.Volume == "" || l.Start.Existing || (!l.First && !l.Unused) {
+		return
+	}
+	if err := changeVolume(ctx, w.uncached(), l.Volume, member.RecordUnused); err != nil {
+		log.FromContext(ctx).V(1).Info("Cannot record that the volume is unused", "pvc", l.Volume, "cause", err.Error())
+	}
 }
 
 // createTwice repeats a request that got no response. If it never arrived, the missing object would count as lost data.
@@ -257,7 +271,10 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 	if s.Drained {
 		return w.remove(ctx, pod, client.GracePeriodSeconds(1)) // the least that still waits for the kubelet
 	}
-	return w.remove(ctx, pod)
+	if err := w.remove(ctx, pod); err != nil || s.Unused == "" {
+		return err
+	}
+	return changeVolume(ctx, w, s.Unused, member.RecordUnused) // only now, because the Pod could still have started
 }
 
 func podVersion(c *state.Cluster, uid types.UID) string {

@@ -34,6 +34,12 @@ func TestBootstrap_VersionEditsDuringABootstrap(t *testing.T) {
 	reused := func(slot int) steps.Launch { return again(launchOf(3, slot)) }
 	remake := steps.DeletePod{
 		Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
+		Unused: volume(launched("3.5.35"), 0),
+	}
+	// ending is how a kubelet shows a deleted Pod whose container it never created.
+	ending := func(m *state.Member) {
+		m.Pod.Terminating, m.Pod.Finished, m.Pod.Node, m.Pod.Waiting = true, true, "node-0", ""
+		m.Pod.LastExit = &state.Exit{Code: 137, Presumed: true}
 	}
 	turn := func(version string) steps.Step { return steps.SwitchVersion{Version: version} }
 	unrecorded := []steps.Step{steps.RecordVersion{}, steps.SwitchVersion{}}
@@ -50,6 +56,21 @@ func TestBootstrap_VersionEditsDuringABootstrap(t *testing.T) {
 		},
 		"the unused Pods are then recreated": {
 			cluster: unused(launched("3.5.35"), 0, 1, 2).With(latched("3.5.35")), step: remake, blocked: []string{"Bootstrapping"},
+		},
+		"the switch stays while such a Pod ends": {
+			cluster: unused(launched("3.5.35"), 0).NoPod(1, 2).Member(0, ending).With(latched("3.5.35")),
+			step:    start(untouched(at(reused(1), "3.5.35")), untouched(at(reused(2), "3.5.35"))),
+			blocked: []string{"Bootstrapping"},
+		},
+		"such an end proves nothing by itself": {
+			cluster: unused(launched("3.5.35"), 0, 1, 2).Member(0, ending),
+			blocked: []string{"Bootstrapping: 3.5.35", "Bootstrapping"}, absent: unrecorded,
+		},
+		"the switch and the volume's record are reverted if etcd started while its Pod ended": {
+			cluster: unused(launched("3.5.35"), 0, 1, 2).Member(0, ending).With(latched("3.5.35")).
+				Member(0, func(m *state.Member) { m.Volume.Unused, m.Pod.LastExit.Presumed = true, false }),
+			ensures: []steps.Step{steps.RecordVolumeVersion{Volume: volume(launched("3.5.35"), 0), Version: statetest.Version}},
+			step:    turn(statetest.Version), blocked: []string{"Bootstrapping: 3.5.35", "Bootstrapping"},
 		},
 		"not while a launched member is missing: it may be running": {
 			cluster: unused(launched("3.5.35"), 0, 1).NoPod(2).NoVolume(2), absent: unrecorded,

@@ -96,6 +96,8 @@ type (
 		Volume, Version string
 		// Record is written first if the restart has a budget; zero otherwise.
 		Record RestartRecord
+		// Unused is the PVC of a Pod in which etcd never ran, and records that after the deletion; empty for other Pods.
+		Unused string
 	}
 )
 

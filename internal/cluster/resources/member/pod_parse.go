@@ -180,6 +180,9 @@ func LastExit(status *corev1.ContainerStatus) *state.Exit {
 	}
 	return &state.Exit{
 		Code: int(t.ExitCode), Message: t.Message, At: t.FinishedAt.Time, OOMKilled: t.Reason == reasons.OOMKilled,
+		// Kubernetes pkg/kubelet/status/status_manager.go, TerminatePod
+		Presumed: t.Reason == "ContainerStatusUnknown" && status.LastTerminationState.Terminated == nil &&
+			status.ContainerID == "",
 	}
 }
 

@@ -90,6 +90,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		Version:                  r.Text(metadata.AnnotationVersion),
 		PeerURL:                  r.Text(metadata.AnnotationPeerURL),
 		Started:                  r.Flag(metadata.AnnotationStarted),
+		Unused:                   r.Flag(metadata.AnnotationUnused),
 		Authentication:           r.Values[metadata.AnnotationAuthentication],
 		Retiring:                 r.Flag(metadata.AnnotationRetiring),
 		Retired:                  r.Flag(metadata.AnnotationRetired),
@@ -177,6 +178,13 @@ func RecordDrain(pvc *corev1.PersistentVolumeClaim, d state.NodeDrain) {
 // RecordVersion records the etcd version that is about to run on the volume.
 func RecordVersion(pvc *corev1.PersistentVolumeClaim, version string) {
 	metadata.SetAnnotation(pvc, metadata.AnnotationVersion, version)
+	metadata.SetFlag(pvc, metadata.AnnotationUnused, false)
+}
+
+// RecordUnused records that etcd has never run on the volume, and that no Pod is going to start it.
+// Invariant: RecordVersion withdraws that before each new Pod.
+func RecordUnused(pvc *corev1.PersistentVolumeClaim) {
+	metadata.SetFlag(pvc, metadata.AnnotationUnused, true)
 }
 
 // RecordPeerURL records the peer URL that etcd lists for the volume's member.

@@ -78,6 +78,14 @@ func TestVolumeRoundTrip(t *testing.T) {
 			func(p *corev1.PersistentVolumeClaim) { p.Annotations["quorate.dev/scaled-down"] = "true" },
 			func(v *state.Volume) { v.ScaledDown = true },
 		},
+		"unused, as stored": {
+			func(p *corev1.PersistentVolumeClaim) { p.Annotations["quorate.dev/unused"] = "true" },
+			func(v *state.Volume) { v.Unused = true },
+		},
+		"no longer unused before a new Pod": {
+			func(p *corev1.PersistentVolumeClaim) { RecordUnused(p); RecordVersion(p, "3.6.17") },
+			func(v *state.Volume) { v.Version = "3.6.17" },
+		},
 		"a surge member": {
 			func(p *corev1.PersistentVolumeClaim) { RecordSurge(p) }, func(v *state.Volume) { v.Surge = true },
 		},

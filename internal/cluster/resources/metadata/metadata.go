@@ -113,7 +113,8 @@ const (
 	AnnotationCountHeld = "quorate.dev/snapshot-count-held"
 	// AnnotationKeepsNode on a Pod says whether the operator has set karpenter.sh/do-not-disrupt.
 	AnnotationKeepsNode = "quorate.dev/keeps-node"
-	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
+	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created. On a PVC, it keeps
+	// that knowledge between two Pods.
 	AnnotationUnused = "quorate.dev/unused"
 	// AnnotationSurge marks an extra member that was added to stand in for members that are being relocated.
 	AnnotationSurge = "quorate.dev/surge"

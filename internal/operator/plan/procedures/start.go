@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
@@ -43,8 +44,11 @@ func FixStoppedPod(w *planner.Planner, m state.Member, activity string) bool {
 	if p.Finished || p.Node == "" { // this Pod will never run, so even an invalid spec does not keep it
 		kind = planner.Revival
 	}
-	w.Propose(kind, steps.DeletePod{Name: p.Name, UID: p.UID, Why: why}, activity,
-		why)
+	step := steps.DeletePod{Name: p.Name, UID: p.UID, Why: why}
+	if !w.Cluster.Formed() && health.NeverRan(w.Cluster, m) {
+		step.Unused = m.VolumeName()
+	}
+	w.Propose(kind, step, activity, why)
 	return true
 }
 

@@ -20,22 +20,31 @@ func BusyWithDatabase(c *state.Cluster, m state.Member) bool {
 const StartingGrace = 30 * time.Second
 
 // NeverRan reports whether it is certain that etcd never ran on the member's data: its only Pod has no node, or its
-// image cannot be pulled. Not seeing it run proves nothing, because the kubelet may be about to start it. For a member
-// without a Pod, this is only known if its volume records a different version than the latch, which changed because no
-// member had run.
+// image cannot be pulled. Not seeing it run proves nothing, because the kubelet may be about to start it. A Pod that is
+// being deleted no longer shows why it waited, so the verdict from before the deletion stays.
 func NeverRan(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	switch {
 	case m.RecordedStarted() || m.Probe.Answered:
 		return false
-	case p != nil:
-		return p.VolumeWasNew && !p.Running && !p.Finished && p.Restarts == 0 && p.LastExit == nil &&
-			(p.Node == "" || imageMissing(p.Waiting))
-	case m.Volume != nil:
-		return c.Latch != nil && releases.Minor(m.Volume.Version) != releases.Minor(c.Latch.Version)
-	default:
+	case p == nil && m.Volume == nil:
 		return !m.Launched // a launched one may have a Pod and PVC that the cache lacks, or have lost them
+	case p == nil:
+		return foundUnused(c, m, m.Volume.Version)
+	case !p.VolumeWasNew || p.Running || p.Restarts > 0 || (p.LastExit != nil && !p.LastExit.Presumed):
+		return false
+	case p.Terminating && foundUnused(c, m, p.Version):
+		return true
+	default:
+		return !p.Finished && p.LastExit == nil && (p.Node == "" || imageMissing(p.Waiting))
 	}
+}
+
+// foundUnused reports whether an earlier decision has found that the member never ran. Its volume records that, or the
+// latch has another minor version, which it gets only if no member has run.
+func foundUnused(c *state.Cluster, m state.Member, version string) bool {
+	switched := c.Latch != nil && releases.Minor(version) != releases.Minor(c.Latch.Version)
+	return switched || (m.Volume != nil && m.Volume.Unused)
 }
 
 // imageMissing reports whether a container is waiting for an image that cannot be pulled (Kubernetes

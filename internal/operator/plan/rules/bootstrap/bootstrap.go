@@ -55,6 +55,7 @@ func FormCluster(w *planner.Planner) {
 // startFirstMembers starts the members of the latch and watches them become quorate.
 func startFirstMembers(w *planner.Planner) {
 	c := w.Cluster
+	withdrawUnused(w)
 	recordBootstrapVersion(w)
 	clearEarlierGenerations(w)
 	reportDeferredVersion(w)
@@ -189,6 +190,15 @@ func allLackLeader(c *state.Cluster) bool {
 		return leaderless && m.Pod != nil && m.Pod.RunningFor >= electionTime
 	})
 	return len(searching) > 1 && len(searching) == len(c.Members)
+}
+
+// withdrawUnused corrects the record of a volume whose etcd started after all, while its Pod was being deleted.
+func withdrawUnused(w *planner.Planner) {
+	for _, m := range w.Cluster.Members {
+		if m.Volume != nil && m.Volume.Unused && m.Pod != nil && !health.NeverRan(w.Cluster, m) {
+			w.Ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: m.Pod.Version})
+		}
+	}
 }
 
 // recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.
