@@ -3,6 +3,7 @@ package change
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -46,6 +47,10 @@ func describeHibernation(before, after *v1alpha1.EtcdCluster) string {
 	}
 	if reasons.ReportsLostData(after.Status.Waits) {
 		return happened + ", but a volume is lost: " + cli.CommandFor("status", after)
+	}
+	onLocalVolumes := func(w v1alpha1.Wait) bool { return w.Reason == reasons.LocalVolumesAsleep.Reason }
+	if slices.ContainsFunc(after.Status.Waits, onLocalVolumes) { // --yes skips the question
+		return happened + " on local volumes, whose nodes no autoscaler may remove"
 	}
 	return happened
 }

@@ -61,3 +61,14 @@ func TestHibernate_QuestionWarnsOfLocalVolumes(t *testing.T) {
 		t.Errorf("want a warning before the only prompt (error: %v):\n%s", err, said)
 	}
 }
+
+func TestHibernate_ResultRepeatsTheNotice(t *testing.T) {
+	before, after := clitest.Demo(), clitest.Demo()
+	if got := describeHibernation(before, after); got != "hibernated" {
+		t.Errorf("on network disks, the result is %q", got)
+	}
+	after.Status.Waits = []v1alpha1.Wait{{Reason: "HibernatedOnLocalVolumes"}}
+	if got := describeHibernation(before, after); !strings.HasPrefix(got, "hibernated on local volumes") {
+		t.Errorf("on local volumes, the result is %q", got)
+	}
+}
