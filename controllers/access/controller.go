@@ -78,14 +78,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	e, again := r.Ledger.entry(o.cluster), time.Duration(0)
 	if o.managed() {
 		if o.held() != "" {
-			e.held, e.Failure = o.held(), ""
-			r.report(ctx, o, e)
-			return ctrl.Result{}, nil // its end is an event
+			return r.hold(ctx, o, e), nil
 		}
 		again = poll
 	}
 	if len(o.record.Withdrawn) > 0 {
 		again = poll // until no member trusts their CAs
+	}
+	if !e.matches(o.cluster) { // changes that fail halfway match neither spec, so a revert must not count as applied
+		e.applied = nil
+		r.Ledger.entries.Keep(req.String(), e)
 	}
 	switch d, err := r.settle(ctx, &o); {
 	case errors.Is(err, errChanged), apierrors.IsConflict(err), err == nil && d.more:
@@ -98,13 +100,40 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}
 	default:
 		e.Authentication, e.grants, e.held = authentication(o.cluster, d.enabled, d.problem), o.grants(d), ""
-		again = o.untilExpiry(again)
+		e.applied, again = accessSpec(o.cluster), o.untilExpiry(again)
 		if !d.enabled && d.problem.Message != "" {
 			e.held = "its status shows why authentication is not enabled yet"
 		}
 	}
 	r.report(ctx, o, e)
 	return ctrl.Result{RequeueAfter: again}, nil
+}
+
+// hold reports why etcd's users cannot be changed now. The end of that is an event. A paused cluster is Ready unless
+// the pause holds a change back, so its users are read if the ledger cannot tell.
+func (r *Reconciler) hold(ctx context.Context, o observation, e entry) (result ctrl.Result) {
+	e.held, e.Failure = o.held(), ""
+	if o.unreachable() == "" && !e.matches(o.cluster) {
+		switch unchanged, err := r.needsNoChange(ctx, o); {
+		case err != nil:
+			log.FromContext(ctx).Info("Cannot read the etcd users; retrying", "cause", err.Error())
+			result.RequeueAfter = retry
+		case unchanged:
+			e.applied = accessSpec(o.cluster)
+		}
+	}
+	r.report(ctx, o, e)
+	return result
+}
+
+// needsNoChange reports whether etcd's users are as the specs ask. It only reads.
+func (r *Reconciler) needsNoChange(ctx context.Context, o observation) (bool, error) {
+	member, err := r.readEtcd(ctx, &o)
+	if err != nil {
+		return false, err
+	}
+	member.Close()
+	return len(decide(o).changes) == 0, nil
 }
 
 // settle decides, and carries the decision out.
@@ -193,7 +222,7 @@ func (r *Reconciler) report(ctx context.Context, o observation, e entry) {
 		e.Users = withWithdrawn(e.Users, before.Users)
 	}
 	r.Ledger.entries.Keep(key, e)
-	if !reflect.DeepEqual(e.Authentication, before.Authentication) {
+	if !reflect.DeepEqual(e.Authentication, before.Authentication) || !reflect.DeepEqual(e.applied, before.applied) {
 		r.WakeCluster(key)
 	}
 	for i := range o.users {

@@ -1,8 +1,11 @@
 package access
 
 import (
+	"cmp"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -38,6 +41,25 @@ type entry struct {
 	grants  map[types.NamespacedName]Grant
 	// held is why users without a grant wait; empty when the next reconcile answers them.
 	held string
+	// applied is the spec.access that etcd's users match; nil if that is not known. It is no generation, because other
+	// edits must not wait for this controller, which a pause holds.
+	applied *v1alpha1.AccessSpec
+}
+
+func accessSpec(c *v1alpha1.EtcdCluster) *v1alpha1.AccessSpec {
+	return cmp.Or(c.Spec.Access, &v1alpha1.AccessSpec{}).DeepCopy()
+}
+
+// matches reports whether etcd's users are known to match the cluster's spec.access.
+func (e entry) matches(c *v1alpha1.EtcdCluster) bool {
+	return equality.Semantic.DeepEqual(e.applied, accessSpec(c))
+}
+
+// reportsApplied reports whether the status proves that spec.access is applied, which a restarted operator relies on.
+func reportsApplied(c *v1alpha1.EtcdCluster) bool {
+	return ptr.Deref(c.Status.ObservedGeneration, 0) == c.Generation &&
+		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady) &&
+		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable)
 }
 
 // Ledger shares the state of etcd's users with the cluster and user controllers. It is kept only in memory, because
@@ -51,6 +73,9 @@ func (l *Ledger) entry(c *v1alpha1.EtcdCluster) entry {
 	e := entry{Authentication: authentication(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
 	e.Users = c.Status.Users.DeepCopy()
 	e.HasRestrictedUsers = state.RememberedBy(c).PrefixNotEnforced
+	if reportsApplied(c) {
+		e.applied = accessSpec(c)
+	}
 	return e
 }
 
@@ -64,7 +89,9 @@ func authentication(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Probl
 
 // Authentication returns the cluster's authentication state. After the operator starts, it comes from the status.
 func (l *Ledger) Authentication(c *v1alpha1.EtcdCluster) state.Authentication {
-	return l.entry(c).Authentication
+	e := l.entry(c)
+	e.Outdated = !e.matches(c)
+	return e.Authentication
 }
 
 // Grant returns the grant for this generation of the user. If there is none, held says what the cluster is waiting for.

@@ -54,11 +54,17 @@ func (o observation) managed() bool {
 
 // held says why etcd's users cannot be changed now; empty if the operator can change them.
 func (o observation) held() string {
+	if ptr.Deref(o.cluster.Spec.Paused, false) {
+		return "it is paused"
+	}
+	return o.unreachable()
+}
+
+// unreachable says why the operator cannot work with etcd's users, even without a pause; empty if it can.
+func (o observation) unreachable() string {
 	c := o.cluster
 	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)
 	switch {
-	case ptr.Deref(c.Spec.Paused, false):
-		return "it is paused"
 	case available == nil:
 		return "it has not started yet"
 	case available.Status != metav1.ConditionTrue:

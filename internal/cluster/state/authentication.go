@@ -13,6 +13,8 @@ type Authentication struct {
 	HasRestrictedUsers bool
 	// ClusterID identifies the etcd cluster whose users were last written. A restore or recovery changes it.
 	ClusterID string
+	// Outdated means that etcd's users are not known to match the present spec.access.
+	Outdated bool
 	// Problem is what keeps authentication from matching the spec; zero if nothing does.
 	Problem reasons.Problem
 	// Failure is why the last attempt to read or change the users failed.

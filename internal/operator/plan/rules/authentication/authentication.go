@@ -49,6 +49,9 @@ func authenticationProblem(c *state.Cluster) reasons.Problem {
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being enabled")
 	case !wanted && a.Enabled:
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being disabled")
+	case a.Enabled && a.Outdated:
+		// Invariant: Ready for a generation means that the access that it withdraws is gone.
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, "etcd's users do not match spec.access yet")
 	default:
 		return reasons.Problem{}
 	}
