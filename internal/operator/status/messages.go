@@ -1,6 +1,7 @@
 package status
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -38,9 +39,25 @@ func joinMessages(sentences []string, problems reasons.Problems) string {
 		case isDetail && (length > briefMessage || len(sentences) > 1):
 			continue
 		}
-		sentences = append(sentences, more...)
+		sentences = appendOnce(sentences, more)
 	}
 	return reasons.Join(sentences...)
+}
+
+// appendOnce appends a problem's sentences, without what the others have said. Two rules often wait for one thing.
+func appendOnce(said, more []string) []string {
+	if len(said) == 0 || len(more) == 0 {
+		return append(said, more...)
+	}
+	more = slices.Clone(more)
+	for i := range more {
+		more[i] = strings.TrimSuffix(more[i], ": "+said[0])
+	}
+	at := slices.IndexFunc(said, func(sentence string) bool { return strings.Contains(sentence, more[0]) })
+	if at < 0 {
+		return append(said, more...)
+	}
+	return slices.Insert(said, at+1, more[1:]...) // they continue that sentence
 }
 
 // DescribeStep describes the next step, and adds its reason unless the step already includes it.
