@@ -43,7 +43,7 @@ func TestTools_RestoredVolumesContinueAfterOneConsent(t *testing.T) {
 					if obj.Status.QuorumLoss == nil {
 						return framework.ShortStatus(obj)
 					}
-					return framework.HasCondition(obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonVolumeRebound)
+					return framework.HasCondition(obj, v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonVolumeRebound)
 				})
 				if loss := obj.Status.QuorumLoss; len(loss.Missing) > 0 || !ptr.Deref(loss.Rebound, false) || *obj.Status.ReadyReplicas > 0 {
 					t.Errorf("the loss is %+v with %d healthy members, want none missing or healthy", loss, *obj.Status.ReadyReplicas)

@@ -56,7 +56,7 @@ func restoreVolumes(r *draws, w *world) {
 	w.keepVolumes(before)
 	w.steps(50)
 	c := w.cluster()
-	if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); ready.Reason != v1alpha1.ReasonVolumeRebound ||
+	if cause := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionProgressing); cause.Reason != v1alpha1.ReasonVolumeRebound ||
 		c.Status.QuorumLoss == nil || len(c.Status.QuorumLoss.Missing) > 0 || says(describeStatus(c), "lost its data") {
 		w.fail("restored volumes are not reported with a plan: %s", describeStatus(c))
 	}

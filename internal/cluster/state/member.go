@@ -26,6 +26,8 @@ type Member struct {
 	Launched bool
 	// Pod of this incarnation; nil when there is none.
 	Pod *Pod
+	// NoPodSince is when the operator first saw it without a Pod; zero while it has one.
+	NoPodSince time.Time
 	// Volume of this incarnation; nil when there is none, and always with ephemeral storage.
 	Volume *Volume
 	// Probe is what the member answered.

@@ -11,9 +11,11 @@ import (
 // sightingKey identifies a state of a Pod or node. If since is set, the object has been unready since then, by the
 // clock of its kubelet or a controller. Otherwise the key stands for a Pod that exists or a node that does not.
 type sightingKey struct {
-	pod   types.UID
-	node  string
-	since int64
+	// podless is the ID of a member that has no Pod.
+	podless uint64
+	pod     types.UID
+	node    string
+	since   int64
 	// ready means that the Pod is ready instead, and that since is when its container started.
 	ready bool
 }
@@ -44,6 +46,9 @@ func (s sightings) recordFirstSeen(c *state.Cluster) sightings {
 		return seen(u)
 	}
 	for i := range c.Members {
+		if m := &c.Members[i]; m.Pod == nil {
+			m.NoPodSince = seen(sightingKey{podless: m.ID})
+		}
 		if p := c.Members[i].Pod; p != nil {
 			p.NotReadySince, p.Seen = notReady(sightingKey{pod: p.UID}, p.NotReadySince), seen(sightingKey{pod: p.UID})
 			if p.Ready {

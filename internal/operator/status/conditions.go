@@ -22,6 +22,35 @@ import (
 // firstStart describes a cluster before its first quorum.
 const firstStart = "the members are starting for the first time: there is no quorum yet"
 
+// clusterConditions returns the conditions that every cluster has. docs/reference/status.md says what each claims.
+func clusterConditions(
+	c *state.Cluster, d plan.Decision, problems reasons.Problems, waits []v1alpha1.Wait,
+) []metav1.Condition {
+	blockers := problems.Blockers()
+	isReady, isAvailable, progress := ready(c, d, blockers), available(c), progressing(d, problems)
+	isDegraded := degraded(c, d, blockers, waits)
+	if len(blockers) > 0 || d.Step != nil {
+		operation := operationOf(c, isReady.Reason, blockers, isDegraded)
+		isReady.Reason, progress.Reason = operation, operation
+	}
+	switch {
+	case isReady.Reason == v1alpha1.ReasonPaused && pausedAtRest(c):
+		isReady.Status = metav1.ConditionTrue
+	case namesOutage(isReady, isAvailable):
+		isReady.Reason = v1alpha1.ReasonQuorumLost // its message and Progressing keep the cause
+	}
+	progress.Message = cmp.Or(progress.Message, isReady.Message) // the plugin shows it only if it says more than Ready
+	return []metav1.Condition{reasons.ActionRequired(waits), isReady, isAvailable, progress, isDegraded}
+}
+
+// namesOutage reports whether Ready takes its reason from Available. The exceptions are downtime that the user has
+// asked for or approved, and Argo CD reads Paused.
+func namesOutage(ready, available metav1.Condition) bool {
+	return available.Reason == v1alpha1.ReasonQuorumLost && !slices.Contains([]string{
+		v1alpha1.ReasonPaused, v1alpha1.ReasonDeleting, v1alpha1.ReasonRestoring, v1alpha1.ReasonRecovering,
+	}, ready.Reason)
+}
+
 func ready(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse}
 	switch {
@@ -220,9 +249,7 @@ func noticesAsNotes(problems reasons.Problems) reasons.Problems {
 // long or needs an administrator.
 func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, waits []v1alpha1.Wait) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue}
-	planned := allReturn(c, d) && !slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool {
-		return reasons.Due(w) && len(w.Members) > 0
-	})
+	planned := allReturn(c, d, waits)
 	for _, b := range blockers {
 		if reasons.Of(b.Reason).Degrades && (b.Reason != v1alpha1.ReasonQuorumLost || !planned) {
 			cond.Reason, cond.Message = b.Reason, b.Text()
@@ -283,9 +310,16 @@ func unhealthyBeyondSlow(c *state.Cluster) bool {
 }
 
 // allReturn reports whether some voters are unhealthy, and all of those are only restarting.
-func allReturn(c *state.Cluster, d plan.Decision) bool {
+func allReturn(c *state.Cluster, d plan.Decision, waits []v1alpha1.Wait) bool {
 	return len(c.Members) > 0 && !c.AllVotersHealthy() && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-		return m.Health != state.Healthy && !expectedBack(c, d, m)
+		return m.Health != state.Healthy && (!expectedBack(c, d, m) || needsAction(m, waits))
+	})
+}
+
+// needsAction reports whether a problem of the member requires action.
+func needsAction(m state.Member, waits []v1alpha1.Wait) bool {
+	return slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool {
+		return reasons.Due(w) && slices.Contains(w.Members, m.Name)
 	})
 }
 

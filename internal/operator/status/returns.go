@@ -9,7 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 )
 
-// returnTime is how long a member that was stopped gracefully may take to serve again.
+// returnTime is how long a member that was stopped gracefully may take for each stage: to stop, to get a new Pod, for
+// that Pod to run, and to serve again.
 const returnTime = 2 * time.Minute
 
 // expectedBack reports whether a voter that is not serving is expected back: it has never served yet, is being
@@ -19,6 +20,8 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 	p, node := m.Pod, m.NodeName()
 	n, known := c.Nodes[node]
 	switch {
+	case p == nil && !m.NoPodSince.IsZero() && c.Now.Sub(m.NoPodSince) >= returnTime:
+		return false // Kubernetes refuses its Pod or its PVC, or the operator does not get to create them
 	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:
 		return true
 	case p == nil:

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -47,14 +46,7 @@ func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
 	s.TakeOver = takeoverStatus(c, problems)
 	setTLS(&s, c, d)
 
-	isReady, progress := ready(c, d, problems.Blockers()), progressing(d, problems)
-	if isReady.Reason == v1alpha1.ReasonPaused && pausedAtRest(c) {
-		isReady.Status = metav1.ConditionTrue
-	}
-	progress.Message = cmp.Or(progress.Message, isReady.Message) // the plugin shows it only if it says more than Ready
-	conditions := []metav1.Condition{
-		reasons.ActionRequired(s.Waits), isReady, available(c), progress, degraded(c, d, problems.Blockers(), s.Waits),
-	}
+	conditions := clusterConditions(c, d, problems, s.Waits)
 	if c.TLS != nil {
 		conditions = append(conditions, certificatesValid(c, problems))
 	}

@@ -15,7 +15,7 @@ func CheckKeptVolumes(c *state.Cluster, report planner.Reporter) {
 		} else if v.Evidence && v.Retired {
 			report(reasons.Note(v1alpha1.ReasonAlarm,
 				"the PVC "+v.Name+" of a removed member is kept because its data is corrupt or made etcd crash").
-				About(reasons.Corruption).Suggest(reasons.DeleteCorruptPVC))
+				About(reasons.Corruption).Suggest(reasons.DeleteCorruptPVC).AtRest())
 		}
 	}
 }

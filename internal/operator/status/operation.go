@@ -1,0 +1,122 @@
+package status
+
+import (
+	"cmp"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+)
+
+// Operations share their steps. A repair removes a member like a scale-down, and adds one like a scale-up, and a
+// rollout starts a Pod like any restart. The rules report those steps, because other rules, events and metrics depend
+// on them. Ready and Progressing name the operation instead.
+
+// precedence says which of two overlapping operations is named: the one with the lower value.
+type precedence int
+
+const (
+	// noOperation is any reason that is not in the table, such as a problem's. It is never replaced.
+	noOperation precedence = iota
+	replacement
+	rollout
+	scaling
+	housekeeping
+	// sharedStep is named only if no operation is under way.
+	sharedStep
+)
+
+var operations = map[string]precedence{
+	v1alpha1.ReasonReplacingMember:     replacement,
+	v1alpha1.ReasonMovingMember:        replacement,
+	v1alpha1.ReasonRollingOut:          rollout,
+	v1alpha1.ReasonUpgrading:           rollout,
+	v1alpha1.ReasonDowngrading:         rollout,
+	v1alpha1.ReasonResizing:            rollout,
+	v1alpha1.ReasonVolumeGrowing:       rollout,
+	v1alpha1.ReasonEnablingTLS:         rollout,
+	v1alpha1.ReasonRotatingCA:          rollout,
+	v1alpha1.ReasonScalingUp:           scaling,
+	v1alpha1.ReasonScalingDown:         scaling,
+	v1alpha1.ReasonDefragmenting:       housekeeping,
+	v1alpha1.ReasonStartingMember:      sharedStep,
+	v1alpha1.ReasonMovingLeader:        sharedStep,
+	v1alpha1.ReasonSavingRaftSnapshots: sharedStep,
+}
+
+// operationOf returns the operation that the reason of the first blocker, or of the step, is a part of.
+func operationOf(c *state.Cluster, reason string, blockers reasons.Problems, degraded metav1.Condition) string {
+	switch {
+	case operations[reason] == noOperation, !c.Formed():
+		return reason
+	case reason == v1alpha1.ReasonStartingMember && degraded.Reason == v1alpha1.ReasonMemberUnhealthy:
+		return reason // a voter that has failed comes before every operation
+	case voterMissing(c) && health.LacksFormerVoter(c): // a scale-up stays one, although a failure keeps it Degraded
+		return v1alpha1.ReasonReplacingMember
+	}
+	last := lastOperation(c)
+	switch first := firstOperation(reason, blockers); {
+	case first == v1alpha1.ReasonMovingMember && onlyMovesBack(c):
+		return cmp.Or(last, first)
+	case operations[first] < scaling, first == sizeChange(c), operations[first] == housekeeping:
+		return first
+	case reason == v1alpha1.ReasonScalingDown && hasReplacedVolume(c):
+		return cmp.Or(last, sizeChange(c), v1alpha1.ReasonReplacingMember)
+	default:
+		return cmp.Or(last, sizeChange(c), reason)
+	}
+}
+
+// firstOperation returns the operation with the highest precedence among the reason and those of the blockers.
+func firstOperation(reason string, blockers reasons.Problems) string {
+	for _, b := range blockers {
+		if p := operations[b.Reason]; p != noOperation && p < operations[reason] {
+			reason = b.Reason
+		}
+	}
+	return reason
+}
+
+// lastOperation is the operation that the status names for this spec; empty if it names none. Nothing else shows whose
+// the last steps are, such as the start of the last member in a rollout.
+func lastOperation(c *state.Cluster) string {
+	progress := meta.FindStatusCondition(c.Object.Status.Conditions, v1alpha1.ConditionProgressing)
+	if last := c.LastReport(); progress == nil || last.Ready || !last.Current {
+		return ""
+	}
+	if p := operations[progress.Reason]; p == noOperation || p == sharedStep {
+		return ""
+	}
+	return progress.Reason
+}
+
+// sizeChange is the scaling that the spec asks for; empty if etcd has that many voters. The extra member of a
+// relocation is no surplus.
+func sizeChange(c *state.Cluster) string {
+	regular := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return health.InSurgeSlot(c, m) })
+	switch {
+	case c.VoterCount() < c.Replicas():
+		return v1alpha1.ReasonScalingUp
+	case len(regular) > c.Replicas():
+		return v1alpha1.ReasonScalingDown
+	default:
+		return ""
+	}
+}
+
+// onlyMovesBack reports whether all that is left to relocate is the extra member that an operation has added.
+func onlyMovesBack(c *state.Cluster) bool {
+	left := drift.MembersToRelocate(c)
+	return len(left) > 0 && !slices.ContainsFunc(left, func(m state.Member) bool { return !health.InSurgeSlot(c, m) })
+}
+
+// hasReplacedVolume reports whether a former member has left a volume in a slot that the spec still asks for.
+func hasReplacedVolume(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Leftovers.Volumes, func(v state.Volume) bool { return v.Slot < c.Replicas() })
+}
