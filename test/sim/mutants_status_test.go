@@ -42,7 +42,7 @@ func statusMutants() []mutant {
 			breaks: "the status does not reassure next to something to do",
 			focus:  pulls,
 			edits: []mutation{{
-				"internal/operator/status/conditions.go", "reasons.Due(w) && len(w.Members) > 0", "reasons.Due(w) && len(w.Members) > 0 && !MUTANT",
+				"internal/operator/status/conditions.go", "|| needsAction(m, waits))", "|| needsAction(m, waits) && !MUTANT)",
 			}},
 		},
 		{

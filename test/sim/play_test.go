@@ -36,7 +36,7 @@ func play(t *testing.T, seed uint64, script func(*player)) (p *player) {
 	t.Helper()
 	cryptotest.SetGlobalRandom(t, 1)
 	w := newWorld(4)
-	w.tls, w.statuses = plainText(), newStatuses()
+	w.tls, w.statuses, w.claims = plainText(), newStatuses(), newClaims()
 	p = &player{world: w, random: rand.New(rand.NewPCG(seed, 0)), actions: allActions(w)}
 	defer func() {
 		if r := recover(); r != nil {
@@ -47,6 +47,7 @@ func play(t *testing.T, seed uint64, script func(*player)) (p *player) {
 	if script(p); !w.failed() && w.cluster() != nil {
 		w.converge()
 	}
+	w.reportBrokenClaim()
 	w.countSteps()
 	return p
 }

@@ -78,20 +78,25 @@ func (w *world) granted() map[string]permitted {
 		all[permissions.Client] = everything
 	}
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {
-		var allowed permitted
-		for _, entry := range spec.Users {
-			if entry.Namespaces[0] == u.Namespace && entry.AllRights != nil {
-				allowed = everything
-			}
-			for _, prefix := range entry.Prefixes {
-				if entry.Namespaces[0] == u.Namespace {
-					allowed |= onPrefix(prefix, v1alpha1.AccessReadWrite)
-				}
-			}
-		}
-		all[permissions.Name(u)] = requested(u) & allowed
+		all[permissions.Name(u)] = requested(u) & allowedIn(spec, u.Namespace)
 	}
 	return all
+}
+
+// allowedIn returns the most that spec.access allows the users of a namespace.
+func allowedIn(spec *v1alpha1.AccessSpec, namespace string) (allowed permitted) {
+	for _, entry := range spec.Users {
+		if entry.Namespaces[0] != namespace {
+			continue
+		}
+		if entry.AllRights != nil {
+			allowed = everything
+		}
+		for _, prefix := range entry.Prefixes {
+			allowed |= onPrefix(prefix, v1alpha1.AccessReadWrite)
+		}
+	}
+	return allowed
 }
 
 // enforced returns what etcd lets a user do.

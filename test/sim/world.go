@@ -114,6 +114,8 @@ type world struct {
 	reconciles int
 	trace      []string
 	seen       *coverage
+	// claims judges the stored status by the models; nil in worlds that a test changes by hand.
+	claims *claims
 	// statuses holds every status and event that the operators wrote; nil unless they are recorded.
 	statuses *strings.Builder
 	// skew is how far the operators' clock is ahead of the members', and apiSkew the same for the API server's responses.
@@ -208,7 +210,12 @@ func (w *world) reconcile(i int) {
 }
 
 func (w *world) reconcileCluster(i int) {
-	w.runController(i, objectKey(clusterName), w.operators[i].reconciler.Reconcile)
+	op := w.operators[i]
+	informed := w.claims != nil && w.isInformed(op)
+	w.runController(i, objectKey(clusterName), op.reconciler.Reconcile)
+	if w.claims != nil {
+		w.checkClaims(op, informed && w.operators[i] == op)
+	}
 }
 
 // runController lets a controller of an operator reconcile once. A crash restarts the operator.
