@@ -42,5 +42,10 @@ func (c Cluster) Cause(now time.Time) string {
 	return c.Message
 }
 
+// SinceOutage reports whether Since is the start of the outage, which the headline has already.
+func (c Cluster) SinceOutage() bool {
+	return c.DownSince != nil && c.Since != nil && c.Since.Equal(*c.DownSince)
+}
+
 // AtRest reports whether the cluster is as its spec asks.
 func (c Cluster) AtRest() bool { return c.State == Serving || c.State == Hibernated }

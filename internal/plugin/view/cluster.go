@@ -85,6 +85,8 @@ type Cluster struct {
 	// Since is when the state began, and Until the next moment at which something happens by itself.
 	Since *time.Time `json:"since,omitempty"`
 	Until *time.Time `json:"until,omitempty"`
+	// DownSince is when the outage began, if the operator reports one. Its cause may be older.
+	DownSince *time.Time `json:"downSince,omitempty"`
 
 	// Origin says where the first data came from.
 	Origin string `json:"origin,omitempty"`

@@ -58,6 +58,9 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		c.Since = ptr.To(since.LastTransitionTime.Time)
 	}
 	c.setAction(obj, conditions)
+	if began := outageBegan(conditions); c.State == Down && !began.IsZero() {
+		c.Since, c.DownSince = &began, &began
+	}
 	if quiet, silent := silentSince(k, obj); silent {
 		c.unwatch(k, quiet)
 	}
@@ -68,6 +71,16 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	if c.Advice == nothingToDo && slices.ContainsFunc(obj.Status.Waits, reasons.IsNotice) {
 		c.Advice = NothingUrgent
 	}
+}
+
+// outageBegan is when a cluster that is down stopped serving. After a hibernation, Available has been False since that
+// began, and the outage began with the wake, when Ready changed. In any other outage, Ready changes first.
+func outageBegan(conditions map[string]metav1.Condition) time.Time {
+	available, ready := conditions[v1alpha1.ConditionAvailable], conditions[v1alpha1.ConditionReady]
+	if ready.LastTransitionTime.After(available.LastTransitionTime.Time) {
+		return ready.LastTransitionTime.Time
+	}
+	return available.LastTransitionTime.Time
 }
 
 // forewarn shows the first problem that will require action unless it clears by itself.

@@ -46,6 +46,9 @@ func (c Cluster) Text(now time.Time, width int) string {
 
 // writeAnswer writes what is happening, and whether an administrator must act.
 func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
+	if c.DownSince != nil {
+		fmt.Fprintf(b, "  Down since %s\n", Moment(*c.DownSince, now))
+	}
 	lead := "  " + c.when(now)
 	if c.Act {
 		call := "  ACTION REQUIRED: "
@@ -63,7 +66,7 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	}
 	if c.Message != "" {
 		fold(b, lead, c.Message, now, width)
-	} else if c.Since != nil {
+	} else if c.when(now) != "" {
 		b.WriteString(strings.TrimRight(lead, " ") + "\n")
 	}
 	for _, a := range c.FailingArchives() {
@@ -86,7 +89,7 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 // when describes the start and end times.
 func (c Cluster) when(now time.Time) string {
 	switch {
-	case c.Since == nil:
+	case c.Since == nil, c.SinceOutage() && c.Until == nil:
 		return ""
 	case c.Until != nil:
 		return fmt.Sprintf("since %s, until %s  ", Moment(*c.Since, now), Moment(*c.Until, now))

@@ -20,6 +20,8 @@ func (p Page) Answer() string {
 	switch c := p.Cluster(); {
 	case !p.Read():
 		return "No data yet"
+	case c != nil && c.State == view.Down:
+		return p.outageAnswer()
 	case c != nil:
 		return p.clusterAnswer()
 	case p.Name != "":
@@ -28,6 +30,18 @@ func (p Page) Answer() string {
 		answer, _ := p.cutSummary()
 		return answer
 	}
+}
+
+// outageAnswer leads with the outage, because the same cause may have been there while the cluster still served.
+func (p Page) outageAnswer() string {
+	c, answer := p.Cluster(), "Down"
+	if c.DownSince != nil {
+		answer += " since " + p.Moment(*c.DownSince)
+	}
+	if c.Act {
+		answer += ". " + p.clusterAnswer()
+	}
+	return answer
 }
 
 func (p Page) clusterAnswer() string {
