@@ -38,10 +38,9 @@ type Effects struct {
 	MayRequireAction bool
 	// Urgent means that ActionRequired reports it ahead of the problems that are not.
 	Urgent bool
-	// ExplainsStall means that it can be why a change does not finish, so that NoProgress is not reported beside it.
+	// ExplainsStall means that it can be why a change does not finish. NoProgress is not reported beside it, and a plugin
+	// command stops waiting for its change once it requires action.
 	ExplainsStall bool
-	// StopsCommand means that a plugin command stops waiting for its change once it requires action.
-	StopsCommand bool
 }
 
 // Mention is how Progressing shows a problem.
@@ -62,8 +61,8 @@ const (
 
 var levels = map[Level]Effects{
 	LevelBlocker:        {BlocksReady: true, InProgressing: AsReason},
-	LevelWarning:        {InWaits: true, MayRequireAction: true, Urgent: true, ExplainsStall: true, StopsCommand: true},
-	LevelRisk:           {InWaits: true, MayRequireAction: true, Urgent: true, ExplainsStall: true},
+	LevelWarning:        {InWaits: true, MayRequireAction: true, Urgent: true, ExplainsStall: true},
+	LevelRisk:           {InWaits: true, MayRequireAction: true, Urgent: true},
 	LevelAdvisory:       {InWaits: true, MayRequireAction: true},
 	LevelTransient:      {InWaits: true},
 	LevelNotice:         {InWaits: true, InProgressing: WhileIdle},

@@ -69,7 +69,7 @@ func IsNotice(w v1alpha1.Wait) bool { return !Due(w) && LevelOf(w) == LevelNotic
 
 // HoldsUp reports whether the wait keeps the operator from finishing a change. One with a deadline does not.
 func HoldsUp(w v1alpha1.Wait) bool {
-	return Due(w) && w.Deadline == nil && LevelOf(w).Effects().StopsCommand
+	return Due(w) && w.Deadline == nil && LevelOf(w).Effects().ExplainsStall
 }
 
 // In reports whether the status lists the problem as one that requires action.

@@ -61,6 +61,9 @@ func TestProgress_NeedsNewState(t *testing.T) {
 		"a cause that predates losing Ready does not stop the clock": {[]*statetest.Builder{
 			reported(statetest.Formed(3), "Warning", "True"), reported(crashed(), "Warning", "False"), reported(crashed(), "Warning", "False"),
 		}, 1},
+		"a warning about the future does not stop the clock": {
+			[]*statetest.Builder{crashed(), reported(crashed(), "HistoryGrowing", "False"), crashed()}, 0,
+		},
 		"a pause in good health stops the clock": {[]*statetest.Builder{
 			crashed().Spec(pause), statetest.Formed(3).Spec(pause), statetest.Formed(3).Spec(pause), crashed().Spec(pause),
 		}, 3},

@@ -81,6 +81,7 @@ func roundTrips() map[string][]roundTrip {
 			{awaited, 24 * time.Hour, []state.StallCause{{Reason: "MemberUnhealthy"}}},
 			{stall, 0, []state.StallCause(nil)},
 			{almostFull, 0, []state.StallCause(nil)},
+			{growing, 0, []state.StallCause(nil)},
 			{reasons.ValuesIgnored.With("a label"), 0, []state.StallCause(nil)},
 		},
 	}

@@ -18,7 +18,7 @@ type Stall []v1alpha1.Wait
 func StallOf(c *v1alpha1.EtcdCluster) Stall {
 	return slices.DeleteFunc(slices.Clone(c.Status.Waits), func(w v1alpha1.Wait) bool {
 		ofPods := len(w.Members) > 0 || reasons.RefusesPod(w)
-		return !reasons.LevelOf(w).Effects().StopsCommand ||
+		return !reasons.LevelOf(w).Effects().ExplainsStall ||
 			(!ofPods && w.Reason != v1alpha1.ReasonInvalidSpec && w.Reason != v1alpha1.ReasonRollingOut)
 	})
 }
