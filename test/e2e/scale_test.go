@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -71,7 +70,7 @@ func TestScale_StuckLearnerReportedAndRemoved(t *testing.T) {
 	c.await("waiting until the learner is reported", func(obj *v1alpha1.EtcdCluster) string {
 		for _, m := range obj.Status.Members {
 			if m.Name == "demo-3" && m.Role == v1alpha1.RoleLearner && ptr.Deref(m.Message, "") != "" {
-				return framework.HasCondition(obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonScalingUp)
+				return framework.Mentions(obj, v1alpha1.ConditionReady, "learner demo-3")
 			}
 		}
 		return "no learner demo-3 with a message: " + framework.ShortStatus(obj)

@@ -36,6 +36,9 @@ type claims struct {
 	standing [2]int
 	// voters are as etcd last listed them.
 	voters map[uint64]*voterHistory
+	// quiet means that only planned things have happened since the cluster was last Ready. inFault is set during an
+	// action that is not planned.
+	quiet, inFault bool
 	// size is what the cluster was last Ready with; empty once the user has asked for another.
 	size string
 	// broken is the first claim that was untrue for too long, and evidence shows that.
@@ -84,13 +87,15 @@ func (r reading) reason(condition string) string {
 func (w *world) checkClaims(op *operator, informed bool) {
 	j, c := w.claims, w.cluster()
 	if c == nil || w.formed == 0 || w.dataLost || ptr.Deref(c.Status.ClusterID, "") != metadata.FormatID(w.formed) {
-		*j = claims{untrue: map[string]streak{}, voters: map[uint64]*voterHistory{}, broken: j.broken, evidence: j.evidence}
+		j.op, j.quiet, j.size = nil, false, ""
+		clear(j.voters)
 		return
 	}
 	r := reading{world: w, c: c, t: w.truth()}
 	r.voters, r.healthy = standing(r.t.members)
 	informed, j.op = informed && op == j.op, op
 	r.noteVoters(informed)
+	r.noteFaults(informed)
 	r.noteSize(op)
 	if now := [2]int{r.voters, r.healthy}; now != j.standing || !informed {
 		j.standing = now
@@ -105,7 +110,7 @@ func (w *world) checkClaims(op *operator, informed bool) {
 	r.lasting("Degraded says that all members are healthy", r.againstCalm())
 	r.atOnce("Degraded is a false alarm", r.againstAlarm())
 	r.atOnce("Ready is True before access is withdrawn", r.againstWithdrawal())
-	r.atOnce("Ready has the wrong reason", r.againstReason())
+	r.lasting("Ready has the wrong reason", r.againstReason())
 }
 
 // lasting notes what speaks against a claim, which breaks it once the status has had time to follow.
@@ -148,6 +153,9 @@ func (r reading) againstReady() string {
 		return fmt.Sprintf("%d of %d voters serve", r.healthy, r.voters)
 	}
 	for id, h := range r.claims.voters {
+		if !h.serves {
+			return fmt.Sprintf("member %x is stopping", id)
+		}
 		runs := versionOf(r.kube.containers[h.pod.UID].image)
 		if wanted := ptr.Deref(r.c.Spec.Version, runs); runs != wanted {
 			return fmt.Sprintf("member %x runs etcd %s instead of %s", id, runs, wanted)
@@ -225,13 +233,13 @@ func (r reading) noteSize(op *operator) {
 	}
 }
 
-// againstReason: an outage looks like one, and only an edit of the size is called scaling.
+// againstReason: an outage looks like one, and a repair is not called scaling.
 func (r reading) againstReason() string {
 	switch reason := r.reason(v1alpha1.ConditionReady); reason {
 	case "QuorumLost", "Paused", "Deleting", "Restoring", "Recovering":
 		return ""
 	case "ScalingUp", "ScalingDown":
-		if r.claims.size != "" {
+		if r.claims.size != "" && r.t.quorate && r.voters < int(*r.c.Spec.Replicas) {
 			return reason + ", although spec.replicas has not changed"
 		}
 	}

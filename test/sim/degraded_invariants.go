@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // The times that docs/reference/status.md gives a voter before the cluster is Degraded.
@@ -30,8 +32,6 @@ type voterHistory struct {
 	lastServed time.Time
 	// downSince and noPodSince are since when an informed operator could see that; zero otherwise.
 	downSince, noPodSince time.Time
-	// failed means that more than a planned restart has happened to it since it last served for a while.
-	failed bool
 }
 
 // noteVoters updates the histories.
@@ -54,8 +54,6 @@ func (r reading) noteVoters(informed bool) {
 		if h.serves {
 			h.lastServed = r.now
 		}
-		calm := h.serves && r.says(v1alpha1.ConditionDegraded, metav1.ConditionFalse) && informed
-		h.failed = (h.failed && !calm) || !informed || r.hasFault(h)
 	}
 }
 
@@ -88,26 +86,52 @@ func (r reading) againstCalm() string {
 	return ""
 }
 
-// againstAlarm: no member is blamed while all serve or restart in time, and nothing else has happened to any.
+// plannedActions are what users do to a cluster without any fault.
+func plannedActions() []string {
+	return []string{
+		operatorWorks, "time passes", "time passes and an operator reconciles",
+		"minutes pass, and an operator reconciles now and then", "the user scales", "the user asks for a restart",
+		"a Pod is deleted", "a node is drained", "the CAs are rotated", "the user asks for a rotation of the CAs",
+		"the user upgrades by a minor, and waits for it",
+	}
+}
+
+// during runs an action of a schedule.
+func (j *claims) during(action string, do func()) {
+	j.inFault = !slices.Contains(plannedActions(), action)
+	j.quiet = j.quiet && !j.inFault
+	do()
+	j.inFault = false
+}
+
+// noteFaults ends the quiet at anything unplanned, and begins it when all is well. A fault may show long after the
+// action that caused it, so the voters are examined too.
+func (r reading) noteFaults(informed bool) {
+	j := r.claims
+	well := r.says(v1alpha1.ConditionReady, metav1.ConditionTrue) &&
+		r.says(v1alpha1.ConditionDegraded, metav1.ConditionFalse)
+	j.quiet = (j.quiet || well) && informed && !j.inFault && r.t.quorate
+	for id, h := range j.voters {
+		j.quiet = j.quiet && !r.hasFault(id, h)
+	}
+}
+
+// againstAlarm: no member is blamed while all serve or restart in time, and nothing else has happened.
 func (r reading) againstAlarm() string {
-	if r.reason(v1alpha1.ConditionDegraded) != v1alpha1.ReasonMemberUnhealthy || !r.t.quorate {
-		return ""
-	}
-	for _, h := range r.claims.voters {
-		if h.failed {
-			return ""
-		}
-	}
-	return "every voter serves, or is within the time for a restart"
+	return when(r.claims.quiet && r.reason(v1alpha1.ConditionDegraded) == v1alpha1.ReasonMemberUnhealthy,
+		"every voter serves, or is within the time for a restart")
 }
 
 // hasFault reports whether the voter is overdue, or the world keeps it from serving or the operator from seeing that.
-func (r reading) hasFault(h *voterHistory) bool {
-	if r.now.Sub(h.lastServed) >= stageTime || r.slow != nil || !r.t.quorate || len(r.etcd.Alarms(r.formed)) > 0 {
+func (r reading) hasFault(id uint64, h *voterHistory) bool {
+	if r.now.Sub(h.lastServed) >= stageTime || r.slow != nil || len(r.etcd.Alarms(r.formed)) > 0 {
 		return true
 	}
 	if h.pod == nil {
-		return ptr.Deref(r.c.Spec.Paused, false) || r.c.Spec.Storage.Ephemeral != nil
+		return ptr.Deref(r.c.Spec.Paused, false) || !r.keepsVolume(id)
+	}
+	if h.pod.Spec.NodeName == "" && r.now.After(h.pod.CreationTimestamp.Time) {
+		return true
 	}
 	node, c := h.pod.Spec.NodeName, r.kube.containers[h.pod.UID]
 	if r.kube.down[node] || r.partitioned[node] || r.hidden[h.pod.UID] || r.untrusted[h.pod.UID] {
@@ -117,4 +141,12 @@ func (r reading) hasFault(h *voterHistory) bool {
 		return true
 	}
 	return c != nil && (c.stuck != "" || (c.last != nil && c.last.ExitCode != 0))
+}
+
+// keepsVolume reports whether the member has a PVC on which it could start.
+func (w *world) keepsVolume(id uint64) bool {
+	return slices.ContainsFunc(view[*corev1.PersistentVolumeClaim](w.store), func(pvc *corev1.PersistentVolumeClaim) bool {
+		return pvc.Annotations[metadata.AnnotationMemberID] == metadata.FormatID(id) && pvc.DeletionTimestamp == nil &&
+			w.kube.usable(pvc.Spec.VolumeName)
+	})
 }

@@ -210,6 +210,8 @@ func (h *stateHistory) readStates() (states []string) {
 		case ready == nil || ready.ObservedGeneration != c.Generation:
 		case meta.IsStatusConditionTrue(c.Status.Conditions, ready.Type):
 			states = append(states, ready.Type)
+		case ready.Reason == v1alpha1.ReasonQuorumLost: // Progressing has the cause
+			states = append(states, "reason "+h.world.conditionReason(v1alpha1.ConditionProgressing))
 		default:
 			states = append(states, "reason "+ready.Reason)
 		}

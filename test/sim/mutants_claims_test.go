@@ -19,7 +19,7 @@ func claimMutants() []mutant {
 			statusDir+"returns.go", "case p == nil && !m.NoPodSince", "case !MUTANT && p == nil && !m.NoPodSince"),
 		in("edits", "call a planned restart a failure", "a planned operation is not Degraded",
 			statusDir+"returns.go", "\tcase p.Terminating:\n", "\tcase MUTANT:\n\t\treturn false\n\tcase p.Terminating:\n"),
-		in("volumes", "call a repair scaling", "only an edit of the size is called scaling",
+		in("volumes", "call a repair scaling", "a repair is not called scaling",
 			statusDir+"operation.go", "case voterMissing(c) &&", "case !MUTANT && voterMissing(c) &&"),
 		in("admission", "hide an outage behind its cause", "an outage looks like one",
 			statusDir+"conditions.go", "case namesOutage(isReady, isAvailable):", "case namesOutage(isReady, isAvailable) && !MUTANT:"),

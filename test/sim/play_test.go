@@ -82,7 +82,7 @@ func (p *player) perform(e entry) {
 	p.played = append(p.played, played{given: e, draws: r})
 	p.log("> %s", e.action)
 	before := p.progress()
-	p.actions[i].do(r)
+	p.claims.during(e.action, func() { p.actions[i].do(r) })
 	if p.progress() == before {
 		p.played[len(p.played)-1].idle = true
 	} else {

@@ -256,7 +256,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 			return cond
 		}
 	}
-	if Hibernates(c) || waking(c) || resuming(c) {
+	if Hibernates(c) || waking(c) || resuming(c) || stoppedForRestore(c, waits) {
 		return degradedWhileStopped(c, d)
 	}
 	failed := func(m state.Member) bool { return m.Health == state.Unhealthy }
@@ -289,6 +289,12 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 		cond.Message = "within the time allowed for a restart: " + unhealthy(c)
 	}
 	return cond
+}
+
+// stoppedForRestore reports whether the members are down only because the user has asked for a restore.
+func stoppedForRestore(c *state.Cluster, waits []v1alpha1.Wait) bool {
+	return c.Formed() && available(c).Reason == v1alpha1.ReasonRestoring &&
+		!slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return needsAction(m, waits) })
 }
 
 // degradedWhileStopped is True only for a lost volume, because the members are not expected to run.

@@ -66,10 +66,25 @@ func operationOf(c *state.Cluster, reason string, blockers reasons.Problems, deg
 		return cmp.Or(last, first)
 	case operations[first] < scaling, first == sizeChange(c), operations[first] == housekeeping:
 		return first
-	case reason == v1alpha1.ReasonScalingDown && hasReplacedVolume(c):
-		return cmp.Or(last, sizeChange(c), v1alpha1.ReasonReplacingMember)
 	default:
-		return cmp.Or(last, sizeChange(c), reason)
+		return cmp.Or(last, sizeChange(c), originOfRemoval(c, reason))
+	}
+}
+
+// originOfRemoval tells by what is left whether the steps of a scale-down end a relocation or a repair. Any other
+// reason is returned as it is.
+func originOfRemoval(c *state.Cluster, reason string) string {
+	inSurgeSlot := func(m state.Member) bool { return health.InSurgeSlot(c, m) }
+	replaced := func(v state.Volume) bool { return v.Slot < c.Replicas() }
+	switch {
+	case reason != v1alpha1.ReasonScalingDown:
+		return reason
+	case slices.ContainsFunc(c.Members, inSurgeSlot):
+		return v1alpha1.ReasonMovingMember
+	case slices.ContainsFunc(c.Leftovers.Volumes, replaced):
+		return v1alpha1.ReasonReplacingMember
+	default:
+		return reason
 	}
 }
 
@@ -114,9 +129,4 @@ func sizeChange(c *state.Cluster) string {
 func onlyMovesBack(c *state.Cluster) bool {
 	left := drift.MembersToRelocate(c)
 	return len(left) > 0 && !slices.ContainsFunc(left, func(m state.Member) bool { return !health.InSurgeSlot(c, m) })
-}
-
-// hasReplacedVolume reports whether a former member has left a volume in a slot that the spec still asks for.
-func hasReplacedVolume(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Leftovers.Volumes, func(v state.Volume) bool { return v.Slot < c.Replicas() })
 }

@@ -3,9 +3,12 @@ package status
 import (
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 )
 
@@ -25,7 +28,7 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:
 		return true
 	case p == nil:
-		return d.StartsMember(m)
+		return d.StartsMember(m) || awaitsItsTurn(c, m) || leavesAsPlanned(c, m)
 	case known && !n.Ready, node != "" && nodes.IsDeleted(c, node):
 		return false
 	case p.Terminating:
@@ -45,4 +48,15 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 	default:
 		return c.Now.Sub(p.Created) < returnTime
 	}
+}
+
+// awaitsItsTurn reports whether a voter without a Pod could be started, and only waits for other steps.
+func awaitsItsTurn(c *state.Cluster, m state.Member) bool {
+	return !m.NoPodSince.IsZero() && !ptr.Deref(c.Object.Spec.Paused, false) && health.WhyLost(c, m) == "" &&
+		launch.WhyCannotStart(c, m) == ""
+}
+
+// leavesAsPlanned reports whether a surplus voter was stopped for its removal.
+func leavesAsPlanned(c *state.Cluster, m state.Member) bool {
+	return m.Retiring() && c.VoterCount() > c.Replicas()
 }
