@@ -77,6 +77,22 @@ func TestHibernation_FailingArchiveSaysWhatIsNotStored(t *testing.T) {
 	})
 }
 
+func TestHibernation_RevertedEditIsTriedAfterWaking(t *testing.T) {
+	t.Parallel()
+	for _, schedule := range []string{"", "@yearly"} {
+		w := newWorld(t).inBucket(schedule).archiving()
+		working := w.archive().Spec.Destination
+		w.renameSecret("revoked")
+		w.run(2)
+		w.hibernate(true)
+		w.stays(1, "Ready=False")
+		edit(w, etcdArchive(), func(a *v1alpha1.EtcdArchive) { a.Spec.Destination = working })
+		w.stays(2, "Ready=False")
+		w.hibernate(false)
+		w.archiving()
+	}
+}
+
 func TestHibernation_LastUploadDecides(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t).archiving()

@@ -28,7 +28,8 @@ var (
 	UpdateMountedSecret = action("It reads new credentials from Secret %s")
 	GiveUpBuffer        = action("To give up these writes: kubectl -n %s delete pod %s")
 
-	WakeToBackUp = action("To back them up, remove spec.hibernated from EtcdCluster %s until this EtcdArchive is Ready")
+	WakeToBackUp = action(
+		"To back up these writes, remove spec.hibernated from EtcdCluster %s until this EtcdArchive is Ready")
 
 	RetryScheduling   = action("To make it try now: kubectl -n %s label --overwrite pod %s retry=$RANDOM")
 	ResumeArchiver    = action("Start it again: kubectl -n %s scale deployment %s --replicas=1")

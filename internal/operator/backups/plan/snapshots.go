@@ -56,14 +56,16 @@ func snapshotAfterEdit(a *v1alpha1.EtcdArchive, cronJob *batchv1.CronJob) *batch
 	return jobs.ExtraSnapshot(a, cronJob, "edit", fmt.Sprint(a.UID, a.Generation, jobs.StorageSettings(a)))
 }
 
-// triesSettings reports whether the newest snapshot Job has today's storage settings, whoever has started it.
+// triesSettings reports whether the newest snapshot Job has today's storage settings, whoever has started it. While
+// a failure stands, a finished Job does not count: it may be from before an edit that was reverted.
 func triesSettings(seen *backups.Archive, cronJob *batchv1.CronJob) bool {
 	runs := seen.Runs()
 	if len(runs) == 0 {
 		return false
 	}
-	afterEdit := snapshotAfterEdit(seen.Object, cronJob)
-	return jobs.HelperSpec(&newest(runs).Spec.Template) == jobs.HelperSpec(&afterEdit.Spec.Template) ||
+	last, afterEdit := newest(runs), snapshotAfterEdit(seen.Object, cronJob)
+	current := jobs.HelperSpec(&last.Spec.Template) == jobs.HelperSpec(&afterEdit.Spec.Template)
+	return (current && (seen.Failed == nil || !last.Finished())) ||
 		slices.ContainsFunc(runs, func(j backups.Job) bool { return j.Name == afterEdit.Name })
 }
 
