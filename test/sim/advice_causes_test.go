@@ -10,9 +10,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -63,6 +65,25 @@ func (w *advised) evictByKubelet(message string, names ...string) {
 		setReady(pod, corev1.ConditionFalse, w.now)
 		w.store.put(pod)
 	}
+}
+
+func TestEviction_AfterCleanExitOnlyTheEventShowsIt(t *testing.T) {
+	const why = "Pod ephemeral local storage usage exceeds the total limit of containers 100Mi"
+	w := atRestWith(t, 3, inMemory)
+	w.evictByKubelet("", "demo-1")
+	modify(w, "demo-1", func(p *corev1.Pod) {
+		p.Status.Phase, p.Status.Reason = corev1.PodSucceeded, ""
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: member.EtcdContainer, State: corev1.ContainerState{
+			Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"},
+		}}}
+		must(w.store.create(&eventsv1.Event{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "evicted"}, Regarding: corev1.ObjectReference{UID: p.UID},
+			Type: corev1.EventTypeWarning, Reason: "Evicted", Note: why + ". ",
+		}))
+	})
+	w.wait(time.Minute)
+	w.rest()
+	w.recalls("(" + why + ")")
 }
 
 func storageLimit(size string) specEdit {

@@ -91,7 +91,7 @@ func (k *kube) runPod(pod *corev1.Pod) {
 		k.terminate(pod, c)
 		return
 	}
-	if pod.Status.Phase == corev1.PodFailed {
+	if member.IsFinished(pod) {
 		return // it was evicted
 	}
 	if c.files == nil {

@@ -13,11 +13,14 @@ const maxEviction = 120
 
 // WhyEvicted returns the kubelet's reason for evicting the Pod; empty if it has not. A Pod that a node under pressure
 // refuses has the same status, but never ran.
-func WhyEvicted(pod *corev1.Pod) string {
-	if pod.Status.Reason != Evicted.Reason || strings.Contains(pod.Status.Message, "The node had condition") {
+func WhyEvicted(pod *corev1.Pod) string { return ParseEviction(pod.Status.Reason, pod.Status.Message) }
+
+// ParseEviction is WhyEvicted for the reason and message of a status or an event.
+func ParseEviction(reason, message string) string {
+	if reason != Evicted.Reason || strings.Contains(message, "The node had condition") {
 		return ""
 	}
-	why, _, _ := strings.Cut(oneLine(pod.Status.Message), ". ") // the rest are readings
+	why, _, _ := strings.Cut(oneLine(message), ". ") // the rest are readings
 	if why == "" {
 		return "no reason was given"
 	}

@@ -147,6 +147,7 @@ func (o *Observer) assessHealth(ctx context.Context, c *state.Cluster) {
 	o.readFreed(c)
 	o.readLiveness(ctx, c)
 	o.readDetaches(ctx, c)
+	o.readEvictions(ctx, c)
 	c.Assess()
 	o.readSymptoms(ctx, c) // needs the leader, and assesses again if it finds stale voters
 }
