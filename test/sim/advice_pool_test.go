@@ -94,6 +94,7 @@ func TestAdvice_SeparationGetsNoNode(t *testing.T) {
 			p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
 			p.edit(requireNodes)
 			p.wait(5 * time.Minute)
+			p.shows("Ready=False RollingOut")
 			p.shows("needs a new node")
 			p.follow(advice.Follows(t, reasons.AddNodeToSeparate), func(string) { fix(p) })
 		})

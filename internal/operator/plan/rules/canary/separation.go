@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
@@ -65,7 +66,7 @@ func explainPlaceholders(w *planner.Planner, p reasons.Problem, colocated state.
 		awaited := reasons.AwaitedMember.With(needs).About(m.Name)
 		awaited.Deadline = due
 		w.WaitUntil(due)
-		w.Report(awaited.Then("The rollout stops no member until then").Blocking())
+		w.Report(awaited.Then("The rollout stops no member until then").ShownAs(v1alpha1.ReasonRollingOut, needs))
 		return p
 	}
 	return p.Then(needs).Do(reasons.AddNodeToSeparate.With(m.Name))
