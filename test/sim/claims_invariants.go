@@ -24,6 +24,8 @@ import (
 const (
 	statusLag     = 2 * time.Second
 	lagReconciles = 3
+	// editReconciles are added after an edit, whose first status waits until the writes that it causes can be seen.
+	editReconciles = 10
 )
 
 // claims is what judging the status must remember.
@@ -122,7 +124,11 @@ func (r reading) lasting(claim, evidence string) {
 	s := r.claims.untrue[claim]
 	s.since, s.reconciles = cmp.Or(s.since, r.now), s.reconciles+1
 	r.claims.untrue[claim] = s
-	if s.reconciles >= lagReconciles && r.now.Sub(s.since) >= statusLag {
+	allowed := lagReconciles
+	if ptr.Deref(r.c.Status.ObservedGeneration, 0) != r.c.Generation {
+		allowed += editReconciles
+	}
+	if s.reconciles >= allowed && r.now.Sub(s.since) >= statusLag {
 		r.atOnce(claim, evidence)
 	}
 }
