@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
@@ -42,6 +43,34 @@ func TestHibernation_HealthyArchiveStaysReady(t *testing.T) {
 		w.archives.Image = "quorate:next"
 		w.stays(3, calm)
 	})
+}
+
+func TestHibernation_StoppedMembersAreNoFailure(t *testing.T) {
+	t.Parallel()
+	for name, stop := range map[string]func(*world){
+		"the archiver notices before the cluster's status": func(w *world) {
+			w.failure, w.now = archive.ErrNoEtcd, w.now.Add(40*time.Second)
+			w.reconcile()
+			w.failure = nil
+			w.runKubernetes()
+		},
+		"a wake is canceled": func(w *world) {
+			w.run(5)
+			w.hibernate(false)
+			w.etcdDown, w.downReason = true, v1alpha1.ReasonWaking
+			w.run(1)
+			w.hibernate(true)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t).archiving()
+			w.hibernate(true)
+			stop(w)
+			w.run(10)
+			w.expect("ActionRequired=False Ready=True Archiving=True")
+		})
+	}
 }
 
 func TestHibernation_EmptyArchiveIsNotReady(t *testing.T) {

@@ -28,7 +28,7 @@ func (v archiveView) lastArchiving() metav1.Condition {
 // hibernatedLog judges a continuous backup.
 func (v archiveView) hibernatedLog(s *v1alpha1.EtcdArchiveStatus) verdict {
 	last, r := v.lastArchiving(), ptr.Deref(v.Report, report.Report{})
-	healthy := s.Lineage != nil && (last.Status == metav1.ConditionTrue || v.hasUploadedBuffer(r))
+	healthy := s.Lineage != nil && (last.Status == metav1.ConditionTrue || v.hasStoredAll(r))
 	failing := slices.Contains([]string{
 		v1alpha1.ReasonNotStored, v1alpha1.ReasonArchiverNotRunning, reasons.ClusterUnavailable.Reason,
 	}, last.Reason)
@@ -48,10 +48,13 @@ func (v archiveView) hibernatedLog(s *v1alpha1.EtcdArchiveStatus) verdict {
 	}
 }
 
-// hasUploadedBuffer reports whether the archiver had followed the cluster until it stopped, and has now stored that.
-func (v archiveView) hasUploadedBuffer(r report.Report) bool {
-	received := v.Object.Status.ReceivedRevision
-	return received != nil && r.Revision >= *received && v.StoppedAt().Sub(r.Until) <= late+jobs.ArchiveInterval(v.Object)
+// hasStoredAll reports whether the archiver followed the cluster until it stopped, and has stored all that it received.
+// The condition may still have turned false: during the last upload, during a wake that was canceled, or because the
+// archiver missed the members before the cluster's status did.
+func (v archiveView) hasStoredAll(r report.Report) bool {
+	received := max(r.Received, ptr.Deref(v.Object.Status.ReceivedRevision, 0))
+	followed := !v.StoppedAt().IsZero() && v.StoppedAt().Sub(r.Until) <= late+jobs.ArchiveInterval(v.Object)
+	return followed && r.Revision >= received
 }
 
 func (v archiveView) unstoredWrites(s *v1alpha1.EtcdArchiveStatus) string {
