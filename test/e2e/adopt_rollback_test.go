@@ -108,6 +108,12 @@ func TestAdopt_RollbackToSourceThatCannotStart(t *testing.T) {
 	old.adopt(plugin, c, "--rollback")
 	c.recordIsOwned(v1alpha1.ReclaimDelete, true)
 	record := c.recordIsOwned(v1alpha1.ReclaimRetain, false)
+	c.await("waiting until the cluster may be deleted", func(obj *v1alpha1.EtcdCluster) string {
+		if obj.Status.ReclaimPolicy != nil {
+			return "the status does not show yet that Retain is in effect"
+		}
+		return ""
+	})
 
 	// The volumes come back from a backup of the namespace, but the record does not.
 	deleted := c.delete()

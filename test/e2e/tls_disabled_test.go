@@ -68,7 +68,7 @@ func TestTLS_CannotBeDisabled(t *testing.T) {
 	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 3, "ConfigMap": 1})
 
 	c.createAgain(spec(3, withTLS(mode(v1alpha1.TLSDisabled))))
-	obj := c.condition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonInvalidSpec)
+	obj := c.condition(v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonInvalidSpec)
 	const refusal = "this cluster already uses TLS"
 	if status := framework.ShortStatus(obj); !strings.Contains(status, refusal) {
 		t.Errorf("the status does not say %q: %s", refusal, status)
