@@ -38,7 +38,13 @@ func TestScale_DownWithoutRoom(t *testing.T) {
 	c.readyWithoutLowNames("no free PersistentVolume")
 	learner, voter := c.pod("demo-0"), c.pod("demo-2")
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("now") })
-	c.replaced(voter)
+	c.eventually("waiting for a new Pod "+voter.Name, settle, func(ctx context.Context) string {
+		var pod corev1.Pod
+		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(voter), &pod); err != nil || pod.UID == voter.UID {
+			return fmt.Sprintf("there is none yet (%v)", err)
+		}
+		return ""
+	})
 	if pod := new(corev1.Pod); c.Client.Get(c.ctx, client.ObjectKeyFromObject(learner), pod) == nil && pod.UID == learner.UID {
 		c.broken("the learner was still pending when %s restarted", voter.Name)
 	}

@@ -132,8 +132,8 @@ func withNodeGrace(c *state.Cluster, p reasons.Problem) reasons.Problem {
 func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
-		if drift.LacksRoom(c, m) {
-			continue // the notice EndpointsMissing has its cause
+		if drift.AwaitsNode(c, m) {
+			continue // it asks for no action: the notice EndpointsMissing will have its cause
 		}
 		lingering := slices.DeleteFunc(c.LingeringProblems(m), func(p reasons.Problem) bool { return listed(known, p) })
 		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
