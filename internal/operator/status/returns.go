@@ -31,6 +31,14 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 		return d.StartsMember(m) || awaitsItsTurn(c, m) || leavesAsPlanned(c, m)
 	case known && !n.Ready, node != "" && nodes.IsDeleted(c, node):
 		return false
+	default:
+		return restartsInTime(c, m)
+	}
+}
+
+// restartsInTime reports whether a voter's Pod is within the time for its stage of a graceful restart.
+func restartsInTime(c *state.Cluster, m state.Member) bool {
+	switch p := m.Pod; {
 	case p.Terminating:
 		return p.NotReadySince.IsZero() || c.Now.Sub(p.NotReadySince) < returnTime
 	case p.Ready && m.RunsOldImage():

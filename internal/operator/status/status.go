@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
-	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
 // Report is what the operator says about a cluster.
@@ -77,7 +77,7 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 // reclaimPolicy is the record that the admission policy in config/crd/policy compares with the spec.
 // Invariant: after a change to Retain, it says Delete until no volume or record is seen to have the owner reference.
 func reclaimPolicy(c *state.Cluster) *v1alpha1.ReclaimPolicy {
-	if c.Ephemeral() || (!procedures.ClusterOwnsData(c) && !procedures.DataIsOwned(c)) {
+	if c.Ephemeral() || (!volumes.ClusterOwnsData(c) && !volumes.DataIsOwned(c)) {
 		return nil
 	}
 	return new(v1alpha1.ReclaimDelete)

@@ -45,7 +45,7 @@ func extraFlags() []extraFlag {
 		// etcd takes 0 for its default of 5000. A follower that is further behind needs a copy of the whole database.
 		{graduated("snapshot-catchup-entries"), number(1, math.MaxInt32)},
 		{graduated("warning-apply-duration"), duration(time.Nanosecond)},
-		{since("3.6", "warning-unary-request-duration"), duration(time.Nanosecond)},
+		{names{name: "warning-unary-request-duration", since: "3.6"}, duration(time.Nanosecond)},
 		// etcd server/etcdserver/api/v3rpc/watch.go, minWatchProgressInterval.
 		{graduated("watch-progress-notify-interval"), duration(100 * time.Millisecond)},
 	}...)
@@ -57,7 +57,7 @@ func uncheckedFlags() []extraFlag {
 	for _, n := range []names{
 		always("auth-token"), always("cors"), always("enable-pprof"), always("initial-election-tick-advance"),
 		always("raft-read-timeout"), always("raft-write-timeout"), always("socket-reuse-address"),
-		always("socket-reuse-port"), since("3.6", "log-format"),
+		always("socket-reuse-port"), names{name: "log-format", since: "3.6"},
 		graduated("bootstrap-defrag-threshold-megabytes"), graduated("compact-hash-check-time"),
 		graduated("corrupt-check-time"), graduated("downgrade-check-time"), graduated("memory-mlock"),
 		graduated(flagTracing), graduated("distributed-tracing-address"), graduated("distributed-tracing-instance-id"),

@@ -36,9 +36,7 @@ type names struct {
 	stable string
 }
 
-func always(name string) names       { return names{name: name} }
-func since(minor, name string) names { return names{name: name, since: minor} }
-func until(minor, name string) names { return names{name: name, until: minor} }
+func always(name string) names { return names{name: name} }
 
 // graduated is a flag that 3.5 knows with the prefix experimental- only. (3.6 knows both names, 3.7 the new one.)
 func graduated(name string) names { return names{name: name, stable: "3.6"} }
@@ -144,15 +142,15 @@ func serverFlags() []memberFlag {
 		{always("auto-compaction-mode"), func(r rendering) string { return strings.ToLower(string(r.compaction().Mode)) }},
 		{always("auto-compaction-retention"), func(r rendering) string { return r.compaction().Retention }},
 		// Every member checks it when it applies a change, so it must always be the same on all members.
-		{since("3.6", "max-learners"), fixed("1")},
-		{until("3.5", "experimental-initial-corrupt-check"), func(r rendering) string {
+		{names{name: "max-learners", since: "3.6"}, fixed("1")},
+		{names{name: "experimental-initial-corrupt-check", until: "3.5"}, func(r rendering) string {
 			if r.start.Uncompared && !r.start.ComparedLater {
 				return ""
 			}
 			return initialCheck(r.start)
 		}},
-		{until("3.5", "experimental-compact-hash-check-enabled"), fixed("true")},
-		{since("3.6", flagGates), func(r rendering) string {
+		{names{name: "experimental-compact-hash-check-enabled", until: "3.5"}, fixed("true")},
+		{names{name: flagGates, since: "3.6"}, func(r rendering) string {
 			return fmt.Sprintf("InitialCorruptCheck=%s,CompactHashCheck=true", initialCheck(r.start))
 		}},
 		// What kube-apiserver's watch cache wants; the default of 10 min lets it lag.

@@ -62,12 +62,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Memory:           reasons.MemoryOf(pod, EtcdContainer),
 		Problem:          reasons.OfPod(pod),
 	}
-	if r.Values[metadata.AnnotationSealedAfter] != "" {
-		p.SealedAfter = int(r.Positive(metadata.AnnotationSealedAfter))
-	}
-	if r.Values[metadata.AnnotationClusterID] != "" {
-		p.ClusterID = r.ID(metadata.AnnotationClusterID)
-	}
+	readLaterRecords(&r, &p)
 	if r.Err == nil {
 		p.Slot, r.Err = podSlot(cluster, pod, p.PeerURL)
 	}
@@ -80,6 +75,16 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 	readAlias(pod, &p)
 	readDrain(pod, &p)
 	return p, nil
+}
+
+// readLaterRecords decodes the records that a new Pod may lack.
+func readLaterRecords(r *metadata.Decoder, p *state.Pod) {
+	if r.Values[metadata.AnnotationSealedAfter] != "" {
+		p.SealedAfter = int(r.Positive(metadata.AnnotationSealedAfter))
+	}
+	if r.Values[metadata.AnnotationClusterID] != "" {
+		p.ClusterID = r.ID(metadata.AnnotationClusterID)
+	}
 }
 
 func podSlot(cluster string, pod *corev1.Pod, peerURL string) (int, error) {

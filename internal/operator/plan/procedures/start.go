@@ -60,10 +60,8 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 	switch misplaced := whyAffinityIsOutdated(c, m); {
 	case misplaced != "":
 		return misplaced
-	case p.Finished && p.Evicted != "" && nodes.AdmissionRetryIn(c, *p) == 0:
-		return "the kubelet evicted it (" + p.Evicted + ")"
 	case p.Finished && nodes.AdmissionRetryIn(c, *p) == 0:
-		return "its containers have terminated permanently"
+		return whyFinished(*p)
 	case stopped && templates.PodOutdated(c, m):
 		return "it is not running, and the spec has changed"
 	case stopped && drift.StuckAfterPatch(c, m):
@@ -77,6 +75,13 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 	default:
 		return ""
 	}
+}
+
+func whyFinished(p state.Pod) string {
+	if p.Evicted != "" {
+		return "the kubelet evicted it (" + p.Evicted + ")"
+	}
+	return "its containers have terminated permanently"
 }
 
 // whyAffinityIsOutdated says why a Pod without a node must be recreated with another affinity; empty if it need not.

@@ -1,4 +1,4 @@
-// Package volumes says which PVCs are in use, and how they differ from spec.storage.
+// Package volumes says which PVCs are in use, who owns them, and how they differ from spec.storage.
 package volumes
 
 import (

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -110,16 +111,16 @@ func placementDiffers(m state.Member) bool {
 // applyOwners makes the EtcdCluster the owner of the volumes and the records if reclaimPolicy is Delete. If they have
 // no owner, it keeps other tools from mistaking them for their own.
 func applyOwners(w *planner.Planner) {
-	if differ := procedures.OwnersDiffer(w.Cluster); (differ && procedures.ClusterOwnsData(w.Cluster)) ||
+	if differ := volumes.OwnersDiffer(w.Cluster); (differ && volumes.ClusterOwnsData(w.Cluster)) ||
 		(!differ && prunableByOtherTools(w.Cluster)) {
-		w.Ensure(steps.ApplyOwners{Owned: procedures.ClusterOwnsData(w.Cluster)})
+		w.Ensure(steps.ApplyOwners{Owned: volumes.ClusterOwnsData(w.Cluster)})
 	}
 }
 
 // prunableByOtherTools reports whether another tool may delete the latch or a volume; see metadata.InstanceLabel.
 func prunableByOtherTools(c *state.Cluster) bool {
 	return (c.Latch != nil && c.Latch.Prunable) ||
-		slices.ContainsFunc(procedures.AllVolumes(c), func(v state.Volume) bool { return v.Prunable })
+		slices.ContainsFunc(volumes.All(c), func(v state.Volume) bool { return v.Prunable })
 }
 
 // drainRecord returns what the member's PVC should record about its node, which may later be down or deleted. It

@@ -1,0 +1,50 @@
+package volumes
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// ClusterOwnsData reports whether the volumes and records should be deleted with the EtcdCluster.
+func ClusterOwnsData(c *state.Cluster) bool { return c.ReclaimPolicy() == "Delete" }
+
+// OwnersDiffer reports whether the owner of a volume or record does not match reclaimPolicy.
+func OwnersDiffer(c *state.Cluster) bool {
+	want := types.UID("")
+	if ClusterOwnsData(c) {
+		want = c.Object.UID
+	}
+	return slices.ContainsFunc(dataOwners(c), func(owner types.UID) bool { return owner != want })
+}
+
+// DataIsOwned reports whether Kubernetes would delete a volume or a record with the EtcdCluster.
+func DataIsOwned(c *state.Cluster) bool { return slices.Contains(dataOwners(c), c.Object.UID) }
+
+// dataOwners has the owner of each volume and record; an empty UID if it has none.
+func dataOwners(c *state.Cluster) []types.UID {
+	var owners []types.UID
+	if c.Latch != nil {
+		owners = append(owners, c.Latch.Owner)
+	}
+	for _, r := range c.Reseeds {
+		owners = append(owners, r.Owner)
+	}
+	for _, v := range All(c) {
+		owners = append(owners, v.Owner)
+	}
+	return owners
+}
+
+// All returns the members' volumes and the leftover ones.
+func All(c *state.Cluster) []state.Volume {
+	all := slices.Clone(c.Leftovers.Volumes)
+	for _, m := range c.Members {
+		if m.Volume != nil {
+			all = append(all, *m.Volume)
+		}
+	}
+	return all
+}
