@@ -115,6 +115,10 @@ func refusedReplacements() []situation {
 		requireNodes(s)
 		s.Storage.StorageClassName = nil
 	}
+	withPriority := func(s *v1alpha1.EtcdClusterSpec) {
+		requireZones(s)
+		s.PodTemplate.Spec.PriorityClassName = new("high")
+	}
 	filled := timeline{0: nodeHangs, 25: inTurn(nodeIsAdded, newNodeIsFilled), 50: nodeBoots}
 	return []situation{
 		{"a node is off for 50; required nodes, a quota of three PVCs", zonal("aaa"), 3, requireNodes, offFor50(limitPVCs), withAndWithout},
@@ -122,6 +126,8 @@ func refusedReplacements() []situation {
 		{"a node is off for 50; required nodes, hand-made volumes without a class", zonal("aaa"), 3, withoutClass,
 			offFor50(volumesAreClassless), withAndWithout},
 		{"a node is off for 50, and a full one is added at 25; required nodes", zonal("aaa"), 3, requireNodes, filled, only(fixedSize)},
+		{"a node hangs, and a full one is added at 3; required zones, a PriorityClass", zonal("abc"), 3, withPriority,
+			timeline{0: nodeHangs, 3: inTurn(nodeIsAdded, newNodeIsFilled)}, only(fixedSize)},
 		{"a node hangs; default placement, a quota of three Pods", zonal("abc"), 3, defaultPlacement,
 			timeline{0: inTurn(limitPods, nodeHangs)}, only(fixedSize)},
 		{"a node hangs; required nodes, a quota of three Pods", zonal("abc"), 3, requireNodes,

@@ -110,9 +110,10 @@ func preferredNodes(pod *corev1.Pod) (nodes []string) {
 }
 
 // admits reports whether the node, which need not exist yet, passes the scheduler's filters. No Pod tolerates a taint,
-// and node selectors are not modeled.
+// and node selectors are not modeled. A Pod with a PriorityClass preempts the application that has filled a node.
 func (k *kube) admits(pod *corev1.Pod, node *corev1.Node) bool {
-	occupied := node.Name == k.pool.filled || (k.pool.full && len(k.podsOf(node.Name)) > 0)
+	filled := node.Name == k.pool.filled && pod.Spec.PriorityClassName == ""
+	occupied := filled || (k.pool.full && len(k.podsOf(node.Name)) > 0)
 	if occupied || len(node.Spec.Taints) > 0 || !feasible(node.Name, pod.Spec.Containers[0].Resources) {
 		return false
 	}

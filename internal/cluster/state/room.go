@@ -18,6 +18,8 @@ type PlaceholderRequest struct {
 	Leaving []string
 	// Nodes limits it to those that can attach the member's volume; nil if the volume is not taken along.
 	Nodes *corev1.NodeSelector
+	// Preempts gives it the members' PriorityClass.
+	Preempts bool
 }
 
 // Placeholder is such a Pod.

@@ -50,6 +50,11 @@ func TestPlaceholder_Lifetime(t *testing.T) {
 		inThreeZones(&c.Object.Spec)
 	}
 	aged := func(c *state.Cluster) { c.Placeholders[0].Created = c.Now.Add(-10 * time.Minute) }
+	young := func(c *state.Cluster) { c.Placeholders[0].Created = c.Now.Add(-time.Second) }
+	important := func(c *state.Cluster) {
+		c.Object.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{PriorityClassName: new("high")}}
+		c.Latch.Template = member.SpecTemplate(c)
+	}
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		want    string
@@ -71,6 +76,11 @@ func TestPlaceholder_Lifetime(t *testing.T) {
 		"another voter restarts":           {asking().Terminate(2), "delete"},
 		"its Pod has failed":               {short(25 * time.Minute).With(placeholderOn("node-0")).With(func(c *state.Cluster) { c.Placeholders[0].Finished = true }), "renew"},
 		"its node has failed":              {short(25 * time.Minute).With(placeholderOn("node-1")), "renew"},
+		"it was just put on a dead node":   {short(25 * time.Minute).With(placeholderOn("node-1")).With(young), ""},
+		"it may preempt on a new node":     {downFor(6 * time.Minute).With(important).With(placeholderOn("")), "renew"},
+		"but not during the wait":          {downFor(4 * time.Minute).With(important).With(placeholderOn("")), ""},
+		"nor if only its own node fits":    {short(time.Hour).With(important).With(placeholderOn("")), ""},
+		"nor once it has a node":           {downFor(6 * time.Minute).With(important).With(placeholderOn("node-0")), ""},
 		"an edit makes room":               {asking().With(edited).With(func(c *state.Cluster) { c.NoRoom, c.RoomOnlyForSpec = false, true }), "renew"},
 		"the proven template has its turn": {asking().With(edited), ""},
 		"and then the spec":                {asking().With(edited).With(aged), "renew"},

@@ -18,8 +18,8 @@ const placeholderSuffix = "-" + metadata.ComponentPlaceholder
 // PlaceholderName is the name of a member's placeholder.
 func PlaceholderName(member string) string { return member + placeholderSuffix }
 
-// PlaceholderPod is pending until a node could run the member, and then keeps that node until it is deleted. It has no
-// PriorityClass, or it would evict applications from a node that no member may ever need.
+// PlaceholderPod is pending until a node could run the member, and then keeps that node until it is deleted. By
+// default it has no PriorityClass, or it would evict applications from a node that no member may ever need.
 func PlaceholderPod(observed *state.Cluster, r state.PlaceholderRequest) *corev1.Pod {
 	c, name := member.WithTemplate(observed.Object, r.Template), PlaceholderName(r.Member)
 	pod := helperPod(c, observed.PodSettings, name, metadata.ComponentPlaceholder, "")
@@ -30,7 +30,9 @@ func PlaceholderPod(observed *state.Cluster, r state.PlaceholderRequest) *corev1
 	container.Resources = member.ContainerResources(member.PodTemplateSpec(c).Resources)
 	pod.Spec.Containers = []corev1.Container{container}
 	placeLikeMember(&pod.Spec, c)
-	pod.Spec.PriorityClassName = ""
+	if !r.Preempts {
+		pod.Spec.PriorityClassName = ""
+	}
 	counted := state.Names(observed.Voters())
 	for i, voter := range counted {
 		if slices.Contains(r.Leaving, voter) {

@@ -49,6 +49,14 @@ func lacksRoom(c *state.Cluster, m state.Member) bool {
 	}
 }
 
+// AwaitsOnlyProof reports whether the voter's wait is over and an existing node could run its replacement, so that it
+// is replaced as soon as its placeholder has a node.
+func AwaitsOnlyProof(c *state.Cluster, m state.Member) bool {
+	predicted := *c
+	predicted.Placeholders, predicted.Shortages, predicted.ReplacementDryRun = nil, nil, nil
+	return !c.NoRoom && WhyLost(&predicted, m) != ""
+}
+
 // mayAskForNode reports whether a placeholder's node would get the member replaced. That is not worth a local volume,
 // and of no use if the replacement would lack a volume.
 func mayAskForNode(c *state.Cluster, m state.Member) bool {

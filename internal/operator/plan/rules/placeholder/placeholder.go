@@ -52,22 +52,27 @@ func isVoterRestarting(w *planner.Planner) bool {
 
 func forReplacements(w *planner.Planner) (wanted []choices) {
 	c := w.Cluster
-	var leaving []string
+	var leaving []state.Member
 	for _, m := range c.Voters() {
 		switch at, needed := health.PlaceholderDue(c, m); {
 		case !needed:
 		case at.After(c.Now):
 			w.WakeAfter(at.Sub(c.Now))
 		default:
-			leaving = append(leaving, m.Name)
+			leaving = append(leaving, m)
 		}
 	}
-	for _, name := range leaving {
+	for _, m := range leaving {
+		// Invariant: it evicts applications only when the new member would, and that follows at once.
+		preempts := health.AwaitsOnlyProof(c, m)
+		spec := state.PlaceholderRequest{Member: m.Name, Leaving: state.Names(leaving), Preempts: preempts}
 		var list choices
 		if member.Unproven(c) && !c.RoomOnlyForSpec {
-			list = append(list, state.PlaceholderRequest{Member: name, Leaving: leaving, Template: c.Latch.Template})
+			proven := spec
+			proven.Template = c.Latch.Template
+			list = append(list, proven)
 		}
-		wanted = append(wanted, append(list, state.PlaceholderRequest{Member: name, Leaving: leaving}))
+		wanted = append(wanted, append(list, spec))
 	}
 	return wanted
 }
@@ -98,11 +103,16 @@ func keep(w *planner.Planner, list choices) {
 		return
 	}
 	hashOf := func(r state.PlaceholderRequest) string { return jobs.ParsePlaceholder(jobs.PlaceholderPod(c, r)).Hash }
-	current := slices.IndexFunc(list, func(r state.PlaceholderRequest) bool { return hashOf(r) == p.Hash })
+	current := slices.IndexFunc(list, func(r state.PlaceholderRequest) bool {
+		other := r
+		other.Preempts = !r.Preempts // which no longer matters once it has a node
+		return hashOf(r) == p.Hash || (c.HoldsRoom(p) && hashOf(other) == p.Hash)
+	})
 	next := list[(current+1)%len(list)]
 	switch age := c.Now.Sub(p.Created); {
 	case p.Terminating, current >= 0 && c.HoldsRoom(p):
-	case p.Finished && age.Abs() < nodes.AdmissionPause:
+	// With the members' tolerations, the scheduler may put each new one on the same node that is down or cordoned.
+	case (p.Finished || p.Node != "") && age.Abs() < nodes.AdmissionPause:
 		w.WakeAfter(nodes.AdmissionPause - age)
 	case current < 0, p.Node != "", age >= nodes.ArrivalTime && hashOf(next) != p.Hash:
 		w.Ensure(steps.CreatePlaceholder{Request: next, Replaces: p.UID})
