@@ -168,6 +168,8 @@ func addedSeparation() []situation {
 		{"separate nodes are required later; on one node", zonal("a"), 3, defaultPlacement, adds(requireNodes),
 			only(atMinimum, autoscaler{name: "adds only one node", growth: 1})},
 		{"separate nodes are required later; a node is added at 30", zonal("aa"), 3, defaultPlacement, later, only(fixedSize)},
+		{"separate nodes are required later; a quota of three Pods", zonal("aa"), 3, defaultPlacement,
+			timeline{0: inTurn(limitPods, adds(requireNodes)[0])}, only(atMinimum)},
 		{"separate nodes are required later; local disks", localIn("ab"), 3, defaultPlacement, adds(requireNodes), withAndWithout},
 		{"separate nodes are required later; five on two nodes", zonal("aa"), 5, defaultPlacement, adds(requireNodes), only(atMinimum)},
 		{"a spread over nodes is required later; on one node", zonal("a"), 3, defaultPlacement, adds(spreadOver(corev1.LabelHostname)), only(atMinimum)},

@@ -120,9 +120,12 @@ func splitCells(line string) []string {
 // releasedOutcomes is the table of the released operator.
 const releasedOutcomes = "30f3af31"
 
+// refusesPlaceholder is the cost of keeping every voter until its successor has a place. The status names the quota.
+const refusesPlaceholder = "without a placeholder, a pool that adds a node looks like one that does not"
+
 var acceptedCosts = map[string]string{
-	"a node is deleted, its zone is sold out; required nodes, a quota of three Pods | at its minimum": "without a placeholder, " +
-		"a pool that adds a node looks like one that does not",
+	"a node is deleted, its zone is sold out; required nodes, a quota of three Pods | at its minimum": refusesPlaceholder,
+	"separate nodes are required later; a quota of three Pods | at its minimum":                       refusesPlaceholder,
 }
 
 func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {
