@@ -36,7 +36,7 @@ var records = regexp.MustCompile(strings.Join([]string{
 	`^ConfigMap/\S+ data\.`, `^Secret/c-root-user `,
 }, "|"))
 
-// identities are replaced by a word, because they are random.
+// identities are replaced by a word, because they are random, or say when the object was written.
 var identities = []struct {
 	pattern *regexp.Regexp
 	word    string
@@ -46,6 +46,7 @@ var identities = []struct {
 	{regexp.MustCompile(`(clusterIPs?|addresses)(\.\d)?=[0-9a-f]+[.:].*`), "$1=IP"},
 	{regexp.MustCompile(`kube-api-access-\w+`), "kube-api-access"},
 	{regexp.MustCompile(`schedule=\d+ \d+-23`), "schedule="},
+	{regexp.MustCompile(`--kept-at=\S+`), "--kept-at=TIME"},
 }
 
 // Read returns the state of a namespace.
