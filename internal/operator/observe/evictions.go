@@ -17,7 +17,8 @@ func (o *Observer) readEvictions(ctx context.Context, c *state.Cluster) {
 		if p == nil || !p.Finished || p.Terminating || p.Waiting != "" {
 			continue
 		}
-		if p.Evicted = diagnosis.New(o.Live).WhyEvicted(ctx, c.Object.Namespace, p.UID); p.Evicted != "" {
+		p.Evicted = diagnosis.New(o.Live).WhyEvicted(ctx, c.Object.Namespace, p.UID)
+		if p.Evicted != "" {
 			p.Waiting = member.ReasonAndMessage(reasons.Evicted.Reason, p.Evicted)
 		}
 	}

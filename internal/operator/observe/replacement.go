@@ -35,7 +35,8 @@ func (o *Observer) findRoom(ctx context.Context, reader client.Reader, c *state.
 	if member.Unproven(c) {
 		proven := member.AsProven(c)
 		room, err := o.hasRoom(ctx, reader, proven)
-		if c.NodesListed = proven.NodesListed; room || err != nil {
+		c.NodesListed = proven.NodesListed
+		if room || err != nil {
 			return err
 		}
 	}

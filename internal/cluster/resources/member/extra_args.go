@@ -57,7 +57,7 @@ func uncheckedFlags() []extraFlag {
 	for _, n := range []names{
 		always("auth-token"), always("cors"), always("enable-pprof"), always("initial-election-tick-advance"),
 		always("raft-read-timeout"), always("raft-write-timeout"), always("socket-reuse-address"),
-		always("socket-reuse-port"), names{name: "log-format", since: "3.6"},
+		always("socket-reuse-port"), {name: "log-format", since: "3.6"},
 		graduated("bootstrap-defrag-threshold-megabytes"), graduated("compact-hash-check-time"),
 		graduated("corrupt-check-time"), graduated("downgrade-check-time"), graduated("memory-mlock"),
 		graduated(flagTracing), graduated("distributed-tracing-address"), graduated("distributed-tracing-instance-id"),
