@@ -155,7 +155,8 @@ func httpEndpoints(c *state.Cluster) (urls []string) {
 }
 
 func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
-	v := quorum.Project(health.QuorumMembers(c), quorum.Change{})
+	members := slices.DeleteFunc(health.QuorumMembers(c), func(m quorum.Member) bool { return isUnusedSeed(c, m.ID) })
+	v := quorum.Project(members, quorum.Change{})
 	if known := knownVoters(c); v.Voters < known {
 		v.Voters, v.Required = known, quorum.Majority(known)
 	}
@@ -165,6 +166,16 @@ func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 		FailureTolerance: ptr.To(int32(v.FailureTolerance())), Summary: fmt.Sprintf("%d/%d", v.Healthy, v.Voters),
 		MajorityNode: nilWhenEmpty(c.CrowdedNode()), MajorityZone: nilWhenEmpty(c.CrowdedZone()),
 	}
+}
+
+// isUnusedSeed reports whether the member is only the new volume of a restore or recovery. Without the latch, that
+// volume is observed among the members.
+func isUnusedSeed(c *state.Cluster, id uint64) bool {
+	m := c.MemberByID(id)
+	if c.Latch != nil || m == nil || m.Listed || m.Pod != nil || m.Volume == nil || m.Volume.Started {
+		return false
+	}
+	return slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return !r.Finished && r.To == m.Volume.Token })
 }
 
 // knownVoters is the last known number of voters while the members cannot be listed; else 0.
