@@ -57,7 +57,7 @@ func Statuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	return slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 }
 
-// AwaitsCreation reports whether the kubelet has yet to create the container, and names no problem with it
+// AwaitsCreation reports whether the kubelet has not created the container yet, and names no problem with it
 // (pkg/kubelet/kubelet_pods.go, convertToAPIContainerStatuses).
 func AwaitsCreation(s corev1.ContainerStatus) bool {
 	w := s.State.Waiting

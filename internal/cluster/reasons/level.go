@@ -38,7 +38,7 @@ type Effects struct {
 	MayRequireAction bool
 	// Urgent means that ActionRequired reports it ahead of the problems that are not.
 	Urgent bool
-	// ExplainsStall means that it can be why a change does not finish. NoProgress is not reported beside it, and a plugin
+	// ExplainsStall means that it can be why a change does not finish. NoProgress is not reported with it, and a plugin
 	// command stops waiting for its change once it requires action.
 	ExplainsStall bool
 }
@@ -74,6 +74,6 @@ var levels = map[Level]Effects{
 // Effects returns the level's row.
 func (l Level) Effects() Effects { return levels[l] }
 
-// LevelOf returns the level of an entry of status.waits. The status stores no level, so it is that of the reason's row,
+// LevelOf returns the level of an entry of status.waits. The status stores no level, so it comes from the reason's row,
 // also for a variant with another level, and for a status from an older operator.
 func LevelOf(w v1alpha1.Wait) Level { return Of(w.Reason).Level }

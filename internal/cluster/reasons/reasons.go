@@ -96,7 +96,7 @@ func (c *Cause) awaitingCloud() *Cause {
 	return &v
 }
 
-// transient is the same cause where the operator ends it by itself.
+// transient is the same cause where the operator fixes it by itself.
 func (c *Cause) transient() *Cause {
 	v := *c
 	v.Level = LevelTransient

@@ -99,7 +99,7 @@ type MemberProblem struct {
 	Due     bool
 }
 
-// ReportedKill is an OOM kill. Subject is that of reasons.OOMKill, and so stands for the memory limit.
+// ReportedKill is an OOM kill. Subject comes from reasons.OOMKill, and so stands for the memory limit.
 type ReportedKill struct {
 	Member, Subject string
 	At              time.Time

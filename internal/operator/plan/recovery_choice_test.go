@@ -52,7 +52,7 @@ func TestRecovery_Proposal(t *testing.T) {
 		}), "demo-0", "not checked"},
 		"no empty start beside an unreachable archive": {cluster: none().Archive("vault", unreachable)},
 		"nor after its EtcdArchive was deleted":        {cluster: none().With(func(c *state.Cluster) { c.Object.Status.Archive = new("vault") })},
-		"an empty start beside an empty archive":       {none().Archive("vault", podresult.DataReport{Empty: true}), state.EmptySource, ""},
+		"an empty start next to an empty archive":      {none().Archive("vault", podresult.DataReport{Empty: true}), state.EmptySource, ""},
 		"neither of two that disagree":                 {cluster: differing()},
 		"the one that the archive confirms": {
 			differing().Archive("vault", archivedAt(survivorRevision)).Report(hashed(2)), "demo-1", "verified against archive/vault",

@@ -53,7 +53,7 @@ func countVolumesToCreate(c *state.Cluster) int {
 	return max(count, 1)
 }
 
-// countsBytes distinguishes storage, also that of one StorageClass, from the number of PVCs.
+// countsBytes distinguishes storage, in total or for one StorageClass, from the number of PVCs.
 func countsBytes(r reasons.ResourceUse) bool { return strings.HasSuffix(r.Name, "requests.storage") }
 
 func formatAmount(r reasons.ResourceUse, amount int64) string {
