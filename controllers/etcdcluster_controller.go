@@ -215,6 +215,9 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 	var o outcome
 	open := false
 	r.Executor.Reconciler(c).Begin(c.Object, c.Now)
+	if c.LastReport().Current { // an edit may remove a load balancer
+		r.Executor.Reconciler(c).KeepExposed(c.Remembered().ExposedServices)
+	}
 	for _, s := range d.Ensures {
 		share, cancel := shareOf(ctx)
 		done := r.do(share, c, s, &o)

@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -74,6 +75,8 @@ type Remembered struct {
 	HashesDiffer bool
 	// PrefixNotEnforced means that etcd has restricted users, in a release that lets them read other keys.
 	PrefixNotEnforced bool
+	// ExposedServices, such as "Service demo-client", have an external type that the operator has conceded.
+	ExposedServices []string
 
 	// AlmostFull and HistoryGrowing are the warnings about the database quota, and FullAt is their forecast.
 	AlmostFull, HistoryGrowing bool
@@ -145,6 +148,10 @@ func (r *Remembered) addByReason(w v1alpha1.Wait) {
 		r.HashesDiffer = true
 	case reasons.PrefixNotEnforced.Reason:
 		r.PrefixNotEnforced = true
+	case reasons.FieldConceded.Reason:
+		if w.Subject != nil {
+			r.ExposedServices = strings.Split(*w.Subject, ",")
+		}
 	case reasons.DatabaseAlmostFull.Reason:
 		r.AlmostFull, r.FullAt = true, deadline
 	case reasons.HistoryGrowing.Reason:

@@ -1,6 +1,7 @@
 package owned
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -37,6 +38,11 @@ func (r *Reconciler) concede(live, wanted client.Object) client.Object {
 	content := resolve("", treeOf(live), treeOf(wanted), func(path string, has, wants any) any {
 		id := fieldID{live.GetUID(), describe(live), path}
 		w := r.writes[id]
+		if releasesAddress(live, path, wants) && slices.Contains(r.exposedBefore, describe(live)) {
+			r.exposed.add(live, path)
+			conceded = true
+			return has
+		}
 		switch {
 		case w.count < maxWrites, w.valueHash != hashOf(wants):
 			return wants

@@ -29,6 +29,8 @@ type Reconciler struct {
 	// while or until the next edit. Exposed are the Services whose external type was conceded until then.
 	now                                              time.Time
 	overridden, conceded, concededUntilEdit, exposed findings
+	// exposedBefore are the Services of KeepExposed.
+	exposedBefore []string
 }
 
 // findings are fields that are not as desired, and the objects that have them.
@@ -73,9 +75,13 @@ func (r *Reconciler) Begin(owner client.Object, now time.Time) {
 		r.owner, r.results, r.writes = version, nil, nil
 	}
 	maps.DeleteFunc(r.writes, func(_ fieldID, w writes) bool { return now.Sub(w.contested) > forgetAfter })
-	r.now = now
+	r.now, r.exposedBefore = now, nil
 	r.overridden, r.conceded, r.concededUntilEdit, r.exposed = findings{}, findings{}, findings{}, findings{}
 }
+
+// KeepExposed leaves these Services their external type until the next Begin. The caller takes them from the subject of
+// the last notice, so that a restart of the operator deletes no load balancer that it has conceded.
+func (r *Reconciler) KeepExposed(services []string) { r.exposedBefore = services }
 
 // Keep makes the live object as desired, which must have been passed to Record. It reports whether that has reverted
 // someone else's change.
@@ -149,8 +155,12 @@ func (r *Reconciler) remember(obj client.Object, left result) {
 
 // Notices name the values that admission or another owner does not let the operator set.
 func (r *Reconciler) Notices() reasons.Problems {
+	exposed := r.exposed.report(reasons.ServiceTypeConceded)
+	for i := range exposed {
+		exposed[i].Subject = strings.Join(slices.Compact(slices.Sorted(slices.Values(r.exposed.objects))), ",")
+	}
 	return slices.Concat(r.overridden.report(reasons.FieldOverridden), r.conceded.report(reasons.FieldConceded),
-		r.concededUntilEdit.report(reasons.FieldConcededUntilEdit), r.exposed.report(reasons.ServiceTypeConceded))
+		r.concededUntilEdit.report(reasons.FieldConcededUntilEdit), exposed)
 }
 
 // Overridden is the notices as one message; empty if there are none.

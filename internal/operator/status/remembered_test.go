@@ -65,6 +65,10 @@ func roundTrips() map[string][]roundTrip {
 		"AlmostFull":        {{almostFull, 0, true}, {reasons.KeysAlmostFillQuota.With("80%"), 0, true}, {growing, 0, false}},
 		"HistoryGrowing":    {{growing, 0, true}, {almostFull, 0, false}},
 		"FullAt":            {{until(almostFull), 0, end}, {until(growing), 0, end}},
+		"ExposedServices": {
+			{reasons.ServiceTypeConceded.About("Service a,Service b"), 0, []string{"Service a", "Service b"}},
+			{reasons.FieldConceded.With("a label"), 0, []string(nil)},
+		},
 		// A recovery is offered after these times, so they are more than grace periods.
 		"ExpansionFailed": {
 			{reasons.GrowthRefused.With("8Gi"), 0, true},
