@@ -186,6 +186,16 @@ func TestAdvice_AllMembersEvicted(t *testing.T) {
 	})
 }
 
+func TestEviction_HidesNoReplacementRequest(t *testing.T) {
+	w := atRestWith(t, 3, inMemory, manualRepair)
+	w.evictByKubelet("The node was low on resource: memory. ", "demo-1")
+	w.wait(time.Hour)
+	if got := w.conditionReason(v1alpha1.ConditionActionRequired); got != v1alpha1.ReasonMemberLost {
+		t.Errorf("ActionRequired has the reason %s, but only a replacement brings the member back", got)
+	}
+	w.shows("The node was low on resource: memory")
+}
+
 func TestEviction_OfOneMemberIsRecalled(t *testing.T) {
 	for name, edits := range map[string][]specEdit{"on a volume": nil, "ephemeral": {inMemory}} {
 		t.Run(name, func(t *testing.T) {

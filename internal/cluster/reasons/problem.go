@@ -142,6 +142,12 @@ func (p Problem) Within(limit time.Duration) Problem {
 	return p
 }
 
+// Transient keeps the problem from requiring action.
+func (p Problem) Transient() Problem {
+	p.Cause = p.Cause.transient()
+	return p
+}
+
 // NotBefore extends the grace period of a problem that awaits the cloud. Any other is left as it is.
 func (p Problem) NotBefore(grace time.Duration) Problem {
 	if p.Cause != nil && p.Cause.AwaitsCloud {

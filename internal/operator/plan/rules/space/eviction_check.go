@@ -40,8 +40,11 @@ func CheckEvictions(c *state.Cluster, report planner.Reporter) {
 		if p.Cause == reasons.StorageLimitExceeded {
 			p = p.Do(reasons.SetStorageLimit.With(inWholeGiB(max(2*m.Pod.StorageLimit, diskNeed(c, *m.Pod)))))
 		}
-		if c.Ephemeral() && quorumloss.Current(c) != nil {
+		switch {
+		case c.Ephemeral() && quorumloss.Current(c) != nil:
 			p = p.Within(0)
+		case c.Ephemeral(): // the member is lost, and must be replaced whatever the cause
+			p = p.Transient()
 		}
 		report(p)
 	}
