@@ -169,7 +169,8 @@ func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 }
 
 // isUnusedSeed reports whether the member is only the new volume of a restore or recovery. Without the latch, that
-// volume is observed among the members.
+// volume is observed among the members. It must be: nothing else shows whether the restore had switched to it, and two
+// lineages among the members keep the operator from rebuilding the latch for the wrong one.
 func isUnusedSeed(c *state.Cluster, id uint64) bool {
 	m := c.MemberByID(id)
 	if c.Latch != nil || m == nil || m.Listed || m.Pod != nil || m.Volume == nil || m.Volume.Started {
