@@ -66,7 +66,7 @@ func TestAdvice_ReplacementIsRefused(t *testing.T) {
 		named string
 	}{
 		"a quota refuses the placeholder": {requireNodes, inTurn(limitPods, zoneIsDeleted), "limited: pods=3"},
-		"a quota refuses the PVC":         {defaultPlacement, inTurn(limitPVCs, nodeHangs), "limited: persistentvolumeclaims=3"},
+		"a quota refuses the PVC":         {defaultPlacement, inTurn(limitPVCs, nodeHangs), "limit: persistentvolumeclaims=3"},
 		"a policy refuses the Pod":        {defaultPlacement, inTurn(forbidMembers, nodeHangs), "no such Pods here"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -61,7 +61,7 @@ func poolMutants() []mutant {
 		in("a node is off for 50; default placement, a quota of three PVCs | none", "remove a member without a dry run", gains,
 			planDir+"rules/repair/replace.go", "if l.MayReturn {", "if l.MayReturn && !MUTANT {"),
 		in("a node hangs; required nodes, a quota of three Pods | at its minimum", "count the dead Pod against its successor", "repairs work under an exact Pod quota",
-			"internal/operator/act/placeholder.go", "answer == dryrun.OverQuota && isPod", "answer == dryrun.OverQuota && isPod && !MUTANT"),
+			"internal/operator/act/admission.go", "answer == dryrun.OverQuota && isPod", "answer == dryrun.OverQuota && isPod && !MUTANT"),
 		in("zone a is down, c from 45; five, required nodes | none", "keep two dead voters of five", "a removal that raises the failure tolerance needs no room",
 			room, "return isDue(m) &&", "return !MUTANT && isDue(m) &&"),
 		in("a node hangs; required nodes, local disks | at its minimum", "ask for a node to give up a local volume", gains,

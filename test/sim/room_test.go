@@ -352,7 +352,7 @@ func roomMutants() []mutant {
 		in("put a relocation before the removal of a dead voter", needsNoRoom,
 			planDir+"facts/drift/relocation.go", "if !hasStandIn &&", "if !MUTANT && !hasStandIn &&"),
 		in("move back although a quota refuses it", needsNoRoom,
-			"internal/operator/act/admission.go", "answer != dryrun.Accepted &&", "!MUTANT && answer != dryrun.Accepted &&"),
+			"internal/operator/act/admission.go", "case answer == dryrun.Accepted,", "case MUTANT, answer == dryrun.Accepted,"),
 		in("put the move back before a rollout", needsNoRoom,
 			moveBack, "\tcase membersMustChange(w):", "\tcase !MUTANT && membersMustChange(w):"),
 		in("restart a voter next to a pending learner", getsRoom,

@@ -136,7 +136,7 @@ func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
 		d = plan.Next(c)
 	}
 	if d.NeedsAdmission != nil {
-		c.NewMember = e.admit(ctx, c, *d.NeedsAdmission)
+		c.NewMember = e.dryRunLaunch(ctx, c, *d.NeedsAdmission, countPodQuota)
 		d = plan.Next(c)
 	}
 	switch {

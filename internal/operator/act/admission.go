@@ -3,6 +3,7 @@ package act
 import (
 	"context"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -12,17 +13,57 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// admit dry-runs what the launch would create. Quotas count, because the member comes in addition to the others.
-func (e *Executor) admit(ctx context.Context, c *state.Cluster, l steps.Launch) *state.DryRun {
+// podQuota is whether a dry run fails if a quota has no room for the Pod.
+type podQuota bool
+
+const (
+	// countPodQuota is for a member that comes in addition to the others.
+	countPodQuota podQuota = true
+	// ignorePodQuota is for a replacement, because the quota still counts the Pod that it replaces.
+	ignorePodQuota podQuota = false
+)
+
+// dryRunReplacement reports whether Kubernetes would create the new member with one of these templates. If not, it
+// returns the answer for the first.
+func (e *Executor) dryRunReplacement(ctx context.Context, c *state.Cluster, launches []steps.Launch) *state.DryRun {
+	var first *state.DryRun
+	for _, l := range launches {
+		answer := e.dryRunLaunch(ctx, c, l, ignorePodQuota)
+		if !answer.Refuses() {
+			return answer
+		}
+		if first == nil {
+			first = answer
+		}
+	}
+	return first
+}
+
+// dryRunLaunch tries what the launch would create. A quota for PVCs always counts, because a replaced member's PVC is
+// kept until the new member is a voter.
+func (e *Executor) dryRunLaunch(ctx context.Context, c *state.Cluster, l steps.Launch, quota podQuota) *state.DryRun {
 	objects := []client.Object{launchedPod(c.Object, l)}
 	if l.First && l.Volume != "" {
 		objects = append(objects, member.Volume(member.WithTemplate(c.Object, l.Start.Template), l.Incarnation))
 	}
 	for _, obj := range objects {
 		err := e.Client.Create(ctx, obj, client.DryRunAll)
-		if answer := dryrun.Classify(err); answer != dryrun.Accepted && answer != dryrun.Unsupported {
-			return &state.DryRun{Refusal: state.StripVarying(reasons.OfError(err).Message)}
+		_, isPod := obj.(*corev1.Pod)
+		switch answer := dryrun.Classify(err); {
+		case answer == dryrun.Accepted, answer == dryrun.Unsupported:
+		case answer == dryrun.OverQuota && isPod && quota == ignorePodQuota:
+		default:
+			unanswered := answer == dryrun.Unavailable || answer == dryrun.Unknown
+			return &state.DryRun{Refusal: state.StripVarying(describeRefusal(err)), Unanswered: unanswered}
 		}
 	}
 	return &state.DryRun{}
+}
+
+// describeRefusal uses the words of the status for a known cause, and otherwise those of the API server.
+func describeRefusal(err error) string {
+	if p := reasons.OfError(err); p.Cause != reasons.Failed {
+		return p.Message
+	}
+	return answerOf(err)
 }

@@ -3,14 +3,10 @@ package act
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/dryrun"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -34,37 +30,4 @@ func (e *Executor) createPlaceholder(ctx context.Context, c *state.Cluster, s st
 		return nil
 	}
 	return err
-}
-
-// dryRunReplacement reports whether Kubernetes would create the new member with one of these templates. If not, it
-// returns the answer for the first.
-func (e *Executor) dryRunReplacement(ctx context.Context, c *state.Cluster, launches []steps.Launch) *state.DryRun {
-	var first *state.DryRun
-	for _, l := range launches {
-		answer := e.dryRunLaunch(ctx, c, l)
-		if !answer.Refuses() {
-			return answer
-		}
-		if first == nil {
-			first = answer
-		}
-	}
-	return first
-}
-
-// dryRunLaunch ignores a quota for the Pod, which still counts the Pod that it replaces. The old PVC is kept until the
-// new member is a voter, so a quota must allow both.
-func (e *Executor) dryRunLaunch(ctx context.Context, c *state.Cluster, l steps.Launch) *state.DryRun {
-	volume := member.Volume(member.WithTemplate(c.Object, l.Start.Template), l.Incarnation)
-	for _, obj := range []client.Object{volume, launchedPod(c.Object, l)} {
-		err := e.Client.Create(ctx, obj, client.DryRunAll)
-		_, isPod := obj.(*corev1.Pod)
-		switch answer := dryrun.Classify(err); {
-		case answer == dryrun.Accepted, answer == dryrun.Unsupported, answer == dryrun.OverQuota && isPod:
-		default:
-			unanswered := answer == dryrun.Unavailable || answer == dryrun.Unknown
-			return &state.DryRun{Refusal: state.StripVarying(answerOf(err)), Unanswered: unanswered}
-		}
-	}
-	return &state.DryRun{}
 }
