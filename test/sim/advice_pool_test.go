@@ -84,6 +84,33 @@ func TestAdvice_ReplacementIsRefused(t *testing.T) {
 	}
 }
 
+func TestPlaceholder_EvictsNothingInVain(t *testing.T) {
+	separates := func(p *nodePool) { p.edit(requireNodes) }
+	for name, row := range map[string]struct {
+		zones string
+		spec  specEdit
+		cause func(*nodePool)
+		named string
+	}{
+		"a quota refuses the new member's PVC": {"abc", requireZones, inTurn(limitPVCs, nodeHangs), "ActionRequired=True MemberLost"},
+		"another voter has no node either":     {"a", defaultPlacement, separates, "ActionRequired=True RollingOut"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := poolAtRest(t, zonal(row.zones), 3, withPriority(row.spec))
+			row.cause(p)
+			p.wait(3 * time.Minute)
+			inTurn(nodeIsAdded, newNodeIsFilled)(p)
+			p.always(func() {
+				if pods := p.kube.podsOf(p.kube.pool.filled); len(pods) > 0 {
+					t.Fatalf("%s has evicted an application", pods[0].Name)
+				}
+			})
+			p.wait(12 * time.Minute)
+			p.shows(row.named)
+		})
+	}
+}
+
 func TestAdvice_SeparationGetsNoNode(t *testing.T) {
 	for name, fix := range map[string]func(*nodePool){
 		"a node is added":                  nodeIsAdded,

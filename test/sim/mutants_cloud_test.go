@@ -48,6 +48,7 @@ func cloudMutants() []mutant {
 func poolMutants() []mutant {
 	const (
 		gains, apart = "a repair gains something", "no voter is stopped for required separation until all have a node"
+		preempts     = "a placeholder preempts where the member would, and nowhere else"
 		room         = planDir + "facts/health/room.go"
 	)
 	in := func(outcome, name, breaks, file, old, mutated string) mutant {
@@ -72,6 +73,10 @@ func poolMutants() []mutant {
 			room, "return requiresZone(c) && (", "return !MUTANT && requiresZone(c) && ("),
 		in("a node hangs, another member is evicted at 25; five, required nodes | none", "let a placeholder take the room of a voter", "a restarting voter gets its room back",
 			planDir+"rules/placeholder/placeholder.go", "&& !isVoterRestarting(w)", "&& (MUTANT || !isVoterRestarting(w))"),
+		in("a node hangs, and a full one is added at 3; required zones, a PriorityClass | none", "keep a replacement's placeholder from preempting", preempts,
+			planDir+"rules/placeholder/placeholder.go", "preempts := health.", "preempts := !MUTANT && health."),
+		in("separate nodes are required later; a full node is added at 30, a PriorityClass | none", "keep a rollout's placeholder from preempting", preempts,
+			planDir+"rules/placeholder/placeholder.go", "preempts := !slices.", "preempts := !MUTANT && !slices."),
 		in("zones are required later; in one zone, and members are replaced as advised | at its minimum", "prove a template that leaves a voter without a node", apart,
 			planDir+"facts/templates/canary.go", "if isSeparating(c) {", "if isSeparating(c) && !MUTANT {"),
 		in("separate nodes are required later; local disks | none", "stop a voter that has no node", apart,

@@ -115,10 +115,6 @@ func refusedReplacements() []situation {
 		requireNodes(s)
 		s.Storage.StorageClassName = nil
 	}
-	withPriority := func(s *v1alpha1.EtcdClusterSpec) {
-		requireZones(s)
-		s.PodTemplate.Spec.PriorityClassName = new("high")
-	}
 	filled := timeline{0: nodeHangs, 25: inTurn(nodeIsAdded, newNodeIsFilled), 50: nodeBoots}
 	return []situation{
 		{"a node is off for 50; required nodes, a quota of three PVCs", zonal("aaa"), 3, requireNodes, offFor50(limitPVCs), withAndWithout},
@@ -126,7 +122,7 @@ func refusedReplacements() []situation {
 		{"a node is off for 50; required nodes, hand-made volumes without a class", zonal("aaa"), 3, withoutClass,
 			offFor50(volumesAreClassless), withAndWithout},
 		{"a node is off for 50, and a full one is added at 25; required nodes", zonal("aaa"), 3, requireNodes, filled, only(fixedSize)},
-		{"a node hangs, and a full one is added at 3; required zones, a PriorityClass", zonal("abc"), 3, withPriority,
+		{"a node hangs, and a full one is added at 3; required zones, a PriorityClass", zonal("abc"), 3, withPriority(requireZones),
 			timeline{0: nodeHangs, 3: inTurn(nodeIsAdded, newNodeIsFilled)}, only(fixedSize)},
 		{"a node hangs; default placement, a quota of three Pods", zonal("abc"), 3, defaultPlacement,
 			timeline{0: inTurn(limitPods, nodeHangs)}, only(fixedSize)},
@@ -168,6 +164,8 @@ func addedSeparation() []situation {
 		{"separate nodes are required later; on one node", zonal("a"), 3, defaultPlacement, adds(requireNodes),
 			only(atMinimum, autoscaler{name: "adds only one node", growth: 1})},
 		{"separate nodes are required later; a node is added at 30", zonal("aa"), 3, defaultPlacement, later, only(fixedSize)},
+		{"separate nodes are required later; a full node is added at 30, a PriorityClass", zonal("aa"), 3, withPriority(defaultPlacement),
+			timeline{0: adds(requireNodes)[0], 30: inTurn(nodeIsAdded, newNodeIsFilled)}, only(fixedSize)},
 		{"separate nodes are required later; a quota of three Pods", zonal("aa"), 3, defaultPlacement,
 			timeline{0: inTurn(limitPods, adds(requireNodes)[0])}, only(atMinimum)},
 		{"separate nodes are required later; local disks", localIn("ab"), 3, defaultPlacement, adds(requireNodes), withAndWithout},
@@ -208,6 +206,13 @@ func repairAfter(minutes time.Duration, placement specEdit) specEdit {
 	return func(s *v1alpha1.EtcdClusterSpec) {
 		placement(s)
 		s.Repair = &v1alpha1.RepairSpec{After: &metav1.Duration{Duration: minutes * time.Minute}}
+	}
+}
+
+func withPriority(placement specEdit) specEdit {
+	return func(s *v1alpha1.EtcdClusterSpec) {
+		placement(s)
+		inPod(func(p *v1alpha1.PodSpec) { p.PriorityClassName = new("high") })(s)
 	}
 }
 

@@ -38,7 +38,9 @@ type Move struct {
 	Blocked bool
 	// NewNodeHelps reports whether, besides, one more node that can attach its volume would satisfy the rules.
 	NewNodeHelps bool
-	// NodeClosed reports whether, besides, it could stay if its node took Pods.
+	// AwaitsProof reports whether it is blocked only because its placeholder has not got an existing node that fits.
+	AwaitsProof bool
+	// NodeClosed reports whether it is blocked, and could stay if its node took Pods.
 	NodeClosed bool
 }
 

@@ -67,3 +67,6 @@ type DryRun struct {
 
 // Refuses reports whether a dry run was made, and has not passed.
 func (d *DryRun) Refuses() bool { return d != nil && d.Refusal != "" }
+
+// Passes reports whether a dry run was made, and has passed.
+func (d *DryRun) Passes() bool { return d != nil && d.Refusal == "" }

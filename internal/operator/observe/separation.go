@@ -33,7 +33,7 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 	for i, move := range nodes.Rollout(voters) {
 		// The node that has come for a placeholder may be full.
 		if p := c.PlaceholderOf(members[i].Name); move != nil && !move.Blocked && p != nil && !c.HoldsRoom(p) {
-			move.Blocked, move.NewNodeHelps = true, true
+			move.Blocked, move.NewNodeHelps, move.AwaitsProof = true, true, true
 		}
 		members[i].Volume.PV.Move = move
 	}

@@ -30,6 +30,7 @@ func afterShortage(c *state.Cluster) {
 }
 
 func refusesPlaceholder(c *state.Cluster) { c.PlaceholderRefusal = "exceeded quota: team" }
+func acceptsReplacement(c *state.Cluster) { c.ReplacementDryRun = &state.DryRun{} }
 func refusesReplacement(c *state.Cluster) {
 	c.ReplacementDryRun = &state.DryRun{Refusal: "exceeded quota: team"}
 }
@@ -55,6 +56,7 @@ func TestPlaceholder_Lifetime(t *testing.T) {
 		c.Object.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{PriorityClassName: new("high")}}
 		c.Latch.Template = member.SpecTemplate(c)
 	}
+	awaitingProof := func() *statetest.Builder { return downFor(6 * time.Minute).With(important).With(placeholderOn("")) }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		want    string
@@ -77,10 +79,12 @@ func TestPlaceholder_Lifetime(t *testing.T) {
 		"its Pod has failed":               {short(25 * time.Minute).With(placeholderOn("node-0")).With(func(c *state.Cluster) { c.Placeholders[0].Finished = true }), "renew"},
 		"its node has failed":              {short(25 * time.Minute).With(placeholderOn("node-1")), "renew"},
 		"it was just put on a dead node":   {short(25 * time.Minute).With(placeholderOn("node-1")).With(young), ""},
-		"it may preempt on a new node":     {downFor(6 * time.Minute).With(important).With(placeholderOn("")), "renew"},
-		"but not during the wait":          {downFor(4 * time.Minute).With(important).With(placeholderOn("")), ""},
-		"nor if only its own node fits":    {short(time.Hour).With(important).With(placeholderOn("")), ""},
-		"nor once it has a node":           {downFor(6 * time.Minute).With(important).With(placeholderOn("node-0")), ""},
+		"it may preempt on a new node":     {awaitingProof().With(acceptsReplacement), "renew"},
+		"but not before the dry run":       {awaitingProof(), ""},
+		"nor if that has failed":           {awaitingProof().With(refusesReplacement), ""},
+		"nor during the wait":              {downFor(4 * time.Minute).With(important).With(acceptsReplacement).With(placeholderOn("")), ""},
+		"nor if only its own node fits":    {short(time.Hour).With(important).With(acceptsReplacement).With(placeholderOn("")), ""},
+		"nor once it has a node":           {downFor(6 * time.Minute).With(important).With(acceptsReplacement).With(placeholderOn("node-0")), ""},
 		"an edit makes room":               {asking().With(edited).With(func(c *state.Cluster) { c.NoRoom, c.RoomOnlyForSpec = false, true }), "renew"},
 		"the proven template has its turn": {asking().With(edited), ""},
 		"and then the spec":                {asking().With(edited).With(aged), "renew"},

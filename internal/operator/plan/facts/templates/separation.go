@@ -20,6 +20,11 @@ func IsColocated(c *state.Cluster, m state.Member) bool {
 	return needsNewPod && volumes.ClassMismatch(c, v) == ""
 }
 
+// NeedsNewNode reports whether the voter is colocated, and would be even if no node ran other applications.
+func NeedsNewNode(c *state.Cluster, m state.Member) bool {
+	return IsColocated(c, m) && !m.Volume.PV.Move.AwaitsProof
+}
+
 // AnyColocated reports whether IsColocated is true of any voter, which holds the rollout. The voter is not relocated
 // automatically, because that could only finish with a node or zone to spare for the extra member.
 //

@@ -64,7 +64,7 @@ func forReplacements(w *planner.Planner) (wanted []choices) {
 	}
 	for _, m := range leaving {
 		// Invariant: it evicts applications only when the new member would, and that follows at once.
-		preempts := health.AwaitsOnlyProof(c, m)
+		preempts := health.AwaitsOnlyProof(c, m) && c.ReplacementDryRun.Passes()
 		spec := state.PlaceholderRequest{Member: m.Name, Leaving: state.Names(leaving), Preempts: preempts}
 		var list choices
 		if member.Unproven(c) && !c.RoomOnlyForSpec {
@@ -82,8 +82,12 @@ func forSeparation(c *state.Cluster) (wanted []choices) {
 		return nil
 	}
 	moving := c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.PV.MustMove() })
+	// Invariant: they evict applications only when the rollout would, because existing nodes fit all voters.
+	preempts := !slices.ContainsFunc(moving, func(m state.Member) bool { return templates.NeedsNewNode(c, m) })
 	for _, m := range moving {
-		wanted = append(wanted, choices{{Member: m.Name, Leaving: state.Names(moving), Nodes: m.Volume.PV.Move.Nodes}})
+		wanted = append(wanted, choices{{
+			Member: m.Name, Leaving: state.Names(moving), Nodes: m.Volume.PV.Move.Nodes, Preempts: preempts,
+		}})
 	}
 	return wanted
 }

@@ -98,7 +98,13 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 	w.ExcuseUntil(l.CountsAt)
 	p := reasons.AwaitedMember.With(what).About(m.Name)
 	notReplaced := "It is not being replaced because " + l.WhyUncertain(c, m)
+	proofDue := health.AwaitsOnlyProof(c, m)
+	if proofDue {
+		requestDryRun(w, m) // before its placeholder evicts anything
+	}
 	switch {
+	case proofDue && l.Kept && c.ReplacementDryRun.Refuses():
+		reportKept(w, m, what, notReplaced)
 	case l.Pending(c) && health.AwaitsRoom(c, m):
 		awaitRoom(w, m, what)
 	case l.Pending(c) && l.Kept:
