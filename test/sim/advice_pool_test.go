@@ -128,6 +128,23 @@ func TestAdvice_SeparationGetsNoNode(t *testing.T) {
 	}
 }
 
+func TestAdvice_AttemptGetsNoNode(t *testing.T) {
+	p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
+	limitPods(p)
+	p.edit(requireNodes)
+	p.wait(3 * time.Minute)
+	p.restart(0)
+	p.wait(3 * time.Minute)
+	p.shows("Its own Pod asks for one")
+	p.wait(7 * time.Minute)
+	if len(p.servingPods()) != 3 {
+		t.Errorf("the voter has not returned:\n%s", describeStatus(p.cluster()))
+	}
+	p.shows("limited: pods=3")
+	p.kube.startAutoscaler(atMinimum)
+	p.follow(advice.Follows(t, reasons.AddNodeToSeparate), p.clearObstacles)
+}
+
 func TestAdvice_AutoscalerPacksMembers(t *testing.T) {
 	p := poolAtRest(t, zonal("aaa"), 3, defaultPlacement)
 	p.kube.startAutoscaler(autoscaler{growth: 9, shrinks: true, packs: true, stopTime: 30 * time.Second})

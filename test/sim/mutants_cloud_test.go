@@ -81,6 +81,12 @@ func poolMutants() []mutant {
 			planDir+"facts/templates/canary.go", "if isSeparating(c) {", "if isSeparating(c) && !MUTANT {"),
 		in("separate nodes are required later; local disks | none", "stop a voter that has no node", apart,
 			planDir+"facts/templates/canary.go", "|| AnyColocated(c)", "|| AnyColocated(c) && !MUTANT"),
+		in("separate nodes are required later; on two nodes | none", "stop a voter although a placeholder can ask", apart,
+			planDir+"rules/canary/attempt.go", `|| c.PlaceholderRefusal == ""`, `|| !MUTANT && c.PlaceholderRefusal == ""`),
+		in("a spread is added while a node is cordoned for 60; a quota of three Pods | none", "make an attempt without a way back", apart,
+			planDir+"facts/templates/separation.go", "&& c.Nodes[m.NodeName()].TakesPods()", "&& (MUTANT || c.Nodes[m.NodeName()].TakesPods())"),
+		in("separate nodes are required later; a quota of three Pods, an edit at 30 | none", "repeat an attempt after every edit", apart,
+			planDir+"rules/canary/attempt.go", "|| c.Latch.Canaries.NoNodeFor ==", "|| !MUTANT && c.Latch.Canaries.NoNodeFor =="),
 		in("zones are required later; in one zone, whose node is tainted from 5 to 20 | none", "let a taint release a held rollout", apart,
 			"internal/cluster/scheduling/separation.go", "if n.Name == name {", "if n.Name == name && !MUTANT {"),
 	}

@@ -39,7 +39,7 @@ func localIn(zones string) hardware     { return hardware{zones: zones} }
 
 func situations() []situation {
 	return slices.Concat(nodeFailures(), zoneFailures(), secondFailures(), refusedReplacements(),
-		maintenanceWork(), addedSeparation(), sizeChanges(), singleMembers())
+		maintenanceWork(), addedSeparation(), refusedSeparation(), sizeChanges(), singleMembers())
 }
 
 func nodeFailures() []situation {
@@ -166,8 +166,6 @@ func addedSeparation() []situation {
 		{"separate nodes are required later; a node is added at 30", zonal("aa"), 3, defaultPlacement, later, only(fixedSize)},
 		{"separate nodes are required later; a full node is added at 30, a PriorityClass", zonal("aa"), 3, withPriority(defaultPlacement),
 			timeline{0: adds(requireNodes)[0], 30: inTurn(nodeIsAdded, newNodeIsFilled)}, only(fixedSize)},
-		{"separate nodes are required later; a quota of three Pods", zonal("aa"), 3, defaultPlacement,
-			timeline{0: inTurn(limitPods, adds(requireNodes)[0])}, only(atMinimum)},
 		{"separate nodes are required later; local disks", localIn("ab"), 3, defaultPlacement, adds(requireNodes), withAndWithout},
 		{"separate nodes are required later; five on two nodes", zonal("aa"), 5, defaultPlacement, adds(requireNodes), only(atMinimum)},
 		{"a spread over nodes is required later; on one node", zonal("a"), 3, defaultPlacement, adds(spreadOver(corev1.LabelHostname)), only(atMinimum)},
@@ -177,6 +175,22 @@ func addedSeparation() []situation {
 		{"zones are required later; in one zone, whose node is tainted from 5 to 20", zonal("a"), 3, defaultPlacement, tainted, only(fixedSize)},
 		{"zones are required later; in one zone, and members are replaced as advised", zonal("a"), 3, defaultPlacement, advised, only(atMinimum)},
 		{"zones are required later; in two zones", zonal("aab"), 3, defaultPlacement, adds(requireZones), only(atMinimum)},
+	}
+}
+
+// refusedSeparation has cases in which a quota has no room for the placeholders.
+func refusedSeparation() []situation {
+	edits := func(edit specEdit) func(*nodePool) { return func(p *nodePool) { p.edit(edit) } }
+	separates := inTurn(limitPods, edits(requireNodes))
+	unrelated := edits(inPod(func(p *v1alpha1.PodSpec) { p.Env = []corev1.EnvVar{{Name: "GOGC", Value: "50"}} }))
+	whileCordoned := timeline{0: inTurn(limitPods, nodeIsCordoned, edits(spreadOver(corev1.LabelHostname))), 60: nodeIsUncordoned}
+	return []situation{
+		{"separate nodes are required later; a quota of three Pods", zonal("aa"), 3, defaultPlacement, timeline{0: separates}, withAndWithout},
+		{"separate nodes are required later; a quota of three Pods, an edit at 30", zonal("aa"), 3, defaultPlacement,
+			timeline{0: separates, 30: unrelated}, only(fixedSize)},
+		{"separate nodes are required later; on one node, a quota of four Pods", zonal("a"), 3, defaultPlacement,
+			timeline{0: inTurn(limitPodsTo(4), edits(requireNodes))}, only(atMinimum)},
+		{"a spread is added while a node is cordoned for 60; a quota of three Pods", zonal("aaa"), 3, requireNodes, whileCordoned, only(fixedSize)},
 	}
 }
 

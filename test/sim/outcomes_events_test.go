@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 
@@ -71,12 +72,17 @@ func limitPVCs(p *nodePool) {
 		})
 }
 
-// limitPods does not count a terminating Pod, as Kubernetes does not once the grace period is over.
-func limitPods(p *nodePool) {
-	forbid(p.advised, "exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3", func(*corev1.Pod) bool {
-		terminating := func(pod *corev1.Pod) bool { return pod.DeletionTimestamp != nil }
-		return len(slices.DeleteFunc(all[*corev1.Pod](p.store), terminating)) >= 3
-	})
+func limitPods(p *nodePool) { limitPodsTo(3)(p) }
+
+// limitPodsTo does not count a terminating Pod, as Kubernetes does not once the grace period is over.
+func limitPodsTo(limit int) func(*nodePool) {
+	answer := fmt.Sprintf("exceeded quota: team, requested: pods=1, used: pods=%[1]d, limited: pods=%[1]d", limit)
+	terminating := func(pod *corev1.Pod) bool { return pod.DeletionTimestamp != nil }
+	return func(p *nodePool) {
+		forbid(p.advised, answer, func(*corev1.Pod) bool {
+			return len(slices.DeleteFunc(all[*corev1.Pod](p.store), terminating)) >= limit
+		})
+	}
 }
 
 // volumesAreClassless turns the volumes into hand-made ones without a StorageClass, of which none is spare.

@@ -125,7 +125,6 @@ const refusesPlaceholder = "without a placeholder, a pool that adds a node looks
 
 var acceptedCosts = map[string]string{
 	"a node is deleted, its zone is sold out; required nodes, a quota of three Pods | at its minimum": refusesPlaceholder,
-	"separate nodes are required later; a quota of three Pods | at its minimum":                       refusesPlaceholder,
 }
 
 func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {

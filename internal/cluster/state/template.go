@@ -24,6 +24,10 @@ type Canaries struct {
 	// AwaitsNode means that the spec requires separation, and may ask for nodes. An earlier release that held such a
 	// rollout did not record this, so upgrading the operator stops no member.
 	AwaitsNode bool `json:"awaitsNode,omitempty"`
+	// Attempt means that the canary's own Pod asks for a node, because Kubernetes has refused a placeholder.
+	Attempt bool `json:"attempt,omitempty"`
+	// NoNodeFor is a hash of the required separation for which a canary got no node. It outlasts edits of the spec.
+	NoNodeFor string `json:"noNodeFor,omitempty"`
 	// Since is when the spec or the canaries last changed.
 	Since time.Time `json:"since"`
 	// Failure is why a canary last returned to the proven template; nil if none has.

@@ -38,9 +38,8 @@ func TestLatch_TemplateFormat(t *testing.T) {
 		t.Errorf("an edit during an outage gives %+v and %v", l.Canaries, err)
 	}
 
-	stored.Data["canaries"] = `{"spec":"1f","awaitsNode":true,"noNodeFor":"2e","since":"2026-01-01T00:00:00Z"}`
-	if l, err := ParseLatch(stored); err != nil || !l.Canaries.AwaitsNode ||
-		Latch(c, l).Data["canaries"] != `{"spec":"1f","awaitsNode":true,"since":"2026-01-01T00:00:00Z"}` {
+	stored.Data["canaries"] = `{"spec":"1f","awaitsNode":true,"attempt":true,"noNodeFor":"2e","since":"2026-01-01T00:00:00Z"}`
+	if l, err := ParseLatch(stored); err != nil || l.Canaries.NoNodeFor != "2e" || !cmp.Equal(stored.Data, Latch(c, l).Data) {
 		t.Errorf("an attempt to get a node gives %+v and %v", l.Canaries, err)
 	}
 

@@ -28,7 +28,7 @@ func NeedsNewNode(c *state.Cluster, m state.Member) bool {
 // AnyColocated reports whether IsColocated is true of any voter, which holds the rollout. The voter is not relocated
 // automatically, because that could only finish with a node or zone to spare for the extra member.
 //
-// Invariant: no voter is stopped for required separation until all have a node.
+// Invariant: no voter is stopped for required separation until all have a node, except in an attempt (MayAttempt).
 func AnyColocated(c *state.Cluster) bool { return ColocatedVoter(c) != nil }
 
 // ColocatedVoter returns a colocated voter, if possible one that no new node helps; nil if there is none.
@@ -57,6 +57,24 @@ func AsksForNodes(c *state.Cluster) bool {
 	}
 	_, retried := RolloutRetryAt(c.Latch.Canaries)
 	return retried && SpecValid(c) && UrgentWork(c) == ""
+}
+
+// MayAttempt reports whether the voter could ask for a node with its own Pod, in place of a placeholder. That needs
+// nothing more from a quota or a policy, but stops the voter for up to ten minutes.
+//
+// Invariant: the voter has a way back, because its node takes Pods.
+func MayAttempt(c *state.Cluster, m state.Member) bool {
+	return NeedsNewNode(c, m) && AsksForNodes(c) && c.VoterCount() >= 3 && c.Nodes[m.NodeName()].TakesPods()
+}
+
+// AttemptingVoter returns the canary that does so; nil if there is none.
+func AttemptingVoter(c *state.Cluster) *state.Member {
+	for i, m := range c.Members {
+		if MayAttempt(c, m) && c.Latch.Canaries.Attempt && c.Latch.Canaries.Has(m.Name) {
+			return &c.Members[i]
+		}
+	}
+	return nil
 }
 
 // SeparatingLearner returns the learner of a requested relocation under new rules; nil if there is none. It

@@ -107,7 +107,7 @@ func chooseCanaries(w *planner.Planner) {
 	if hash := specHash(c); canaries.Spec != hash {
 		*canaries = state.Canaries{
 			Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now, InOutage: editedInOutage(c),
-			AwaitsNode: len(member.Separation(c.Object)) > 0,
+			AwaitsNode: len(member.Separation(c.Object)) > 0, Attempt: canaries.Attempt, NoNodeFor: canaries.NoNodeFor,
 		}
 	}
 	if canaries.InOutage && c.Etcd.Serving {
@@ -127,6 +127,9 @@ func chooseCanaries(w *planner.Planner) {
 		setCanaries(w, append(slices.Clone(canaries.Members), state.NewCluster), true)
 	case startsApart(c) != "":
 		setCanaries(w, []string{startsApart(c)}, false)
+	case makesAttempt(c) != "":
+		setCanaries(w, []string{makesAttempt(c)}, false)
+		canaries.Attempt = true
 	case templates.RolloutHeld(c) && !canaries.Rescued:
 		setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
 			return m.Pod != nil && templates.TryingSpec(c, m)
@@ -158,6 +161,7 @@ func restoresOtherMinor(c *state.Cluster) bool {
 func setCanaries(w *planner.Planner, members []string, rescued bool) {
 	if canaries := &w.Cluster.Latch.Canaries; !slices.Equal(canaries.Members, members) {
 		canaries.Members, canaries.Rescued, canaries.Since = members, rescued && len(members) > 0, w.Cluster.Now
+		canaries.Attempt = false
 	}
 }
 
@@ -172,6 +176,9 @@ func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 		}
 		remaining = slices.DeleteFunc(remaining, func(name string) bool { return name == f.name })
 		canaries.Failure = &reasons.Waits(c.Now, []reasons.Problem{f.problem.Within(0)}, nil)[0]
+		if canaries.Attempt && f.problem.Reason == reasons.Unschedulable.Reason {
+			canaries.NoNodeFor = separationHash(c)
+		}
 	}
 	if len(remaining) < len(canaries.Members) && !canaries.Rescued {
 		canaries.Failures++
@@ -184,8 +191,10 @@ func mustWithdraw(w *planner.Planner, f startFailure) bool {
 	switch learner := templates.SeparatingLearner(c); {
 	case c.Latch.Canaries.Rescued, f.slow && learner != nil && learner.Name == f.name:
 		return hadItsTurn(w, f)
-	case templates.UrgentWork(c) != "", templates.AnyColocated(c), otherVoterDown(c, f.name), f.ownData:
+	case templates.UrgentWork(c) != "", otherVoterDown(c, f.name), f.ownData:
 		return true
+	case templates.AnyColocated(c):
+		return !c.Latch.Canaries.Attempt || !f.slow || hadItsTurn(w, f)
 	case f.problem.Reason == reasons.PolicyViolated.Reason: // dry runs detect the fix, so no member has to stay down
 		return true
 	default:
@@ -232,6 +241,10 @@ func turnEnd(c *state.Cluster, created time.Time, turn time.Duration) time.Time 
 func ReportHeldRollout(w *planner.Planner) {
 	c := w.Cluster
 	if !templates.RolloutHeld(c) || !templates.SpecValid(c) {
+		return
+	}
+	if m := templates.AttemptingVoter(c); m != nil {
+		reportAttempt(w, *m)
 		return
 	}
 	canaries, colocated := c.Latch.Canaries, templates.ColocatedVoter(c)

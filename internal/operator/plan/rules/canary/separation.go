@@ -59,7 +59,7 @@ func explainPlaceholders(w *planner.Planner, p reasons.Problem, colocated state.
 	var due time.Time
 	if pod := c.PlaceholderOf(m.Name); pod != nil {
 		due = pod.Created.Add(nodes.ArrivalTime)
-	} else if c.PlaceholderRefusal == "" {
+	} else if c.PlaceholderRefusal == "" || nextAttempt(c) != nil {
 		return p.Then(needs)
 	}
 	if c.Now.Before(due) {

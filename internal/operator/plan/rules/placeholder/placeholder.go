@@ -78,7 +78,7 @@ func forReplacements(w *planner.Planner) (wanted []choices) {
 }
 
 func forSeparation(c *state.Cluster) (wanted []choices) {
-	if !templates.AsksForNodes(c) {
+	if !templates.AsksForNodes(c) || templates.AttemptingVoter(c) != nil {
 		return nil
 	}
 	moving := c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.PV.MustMove() })
