@@ -65,6 +65,14 @@ func (l *Listing) Add(o Object) bool {
 	return l.started
 }
 
+// AddNext is Add for a storage that cannot start at From. Its request continues, and what is skipped takes no memory.
+func (l *Listing) AddNext(o Object) bool {
+	if !l.Add(o) {
+		l.started = l.From != ""
+	}
+	return l.started
+}
+
 // skipAhead ends the request if Skip rejects its last name.
 func (l *Listing) skipAhead() {
 	var next string

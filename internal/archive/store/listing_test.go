@@ -64,9 +64,27 @@ func TestListing_AnyOrder(t *testing.T) {
 			for _, o := range l.Objects() {
 				got = append(got, o.Name)
 			}
+			if streamed := listFromStart(tt.order); !slices.Equal(streamed, tt.want) {
+				t.Errorf("with AddNext, got %d names, want %d in order", len(streamed), len(tt.want))
+			}
 			if !slices.Equal(got, tt.want) || sent > tt.most {
 				t.Errorf("got %d names out of %d sent, want %d in order, out of at most %d", len(got), sent, len(tt.want), tt.most)
 			}
 		})
 	}
+}
+
+func listFromStart(order []string) (names []string) {
+	l := store.Listing{Skip: skipSummarized()}
+	for l.More() {
+		for _, name := range order {
+			if !l.AddNext(store.Object{Name: name}) {
+				break
+			}
+		}
+	}
+	for _, o := range l.Objects() {
+		names = append(names, o.Name)
+	}
+	return names
 }

@@ -125,23 +125,35 @@ func (c *azureContainer) List(ctx context.Context, prefix string, skip store.Ski
 	if err != nil {
 		return nil, err
 	}
-	var found []store.Object
-	pages := client.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &prefix})
+	l := store.Listing{Skip: skip}
+	for l.More() {
+		if err := c.listBlobs(ctx, client, prefix, &l); err != nil {
+			return nil, err
+		}
+	}
+	return l.Objects(), nil
+}
+
+func (c *azureContainer) listBlobs(ctx context.Context, from *container.Client, prefix string, l *store.Listing) error {
+	pages := from.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &prefix})
 	for pages.More() {
 		page, err := pages.NextPage(ctx)
 		if err != nil {
-			return nil, c.explain(err)
+			return c.explain(err)
 		}
 		if page.Segment == nil {
-			return nil, errors.New("the answer of the store is not a listing: check its endpoint")
+			return errors.New("the answer of the store is not a listing: check its endpoint")
 		}
 		for _, b := range page.Segment.BlobItems {
-			if ptr.Deref(b.Properties.ResourceType, "") != "directory" {
-				found = append(found, store.Object{Name: *b.Name, Size: ptr.Deref(b.Properties.ContentLength, 0)})
+			if ptr.Deref(b.Properties.ResourceType, "") == "directory" {
+				continue
+			}
+			if !l.AddNext(store.Object{Name: *b.Name, Size: ptr.Deref(b.Properties.ContentLength, 0)}) {
+				return nil
 			}
 		}
 	}
-	return store.Select(found, skip), nil
+	return nil
 }
 
 // Delete removes an object.

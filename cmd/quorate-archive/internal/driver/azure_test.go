@@ -77,6 +77,29 @@ func TestAzure_ListSkipsDirectories(t *testing.T) {
 	}
 }
 
+// A container that denies deletes has millions of summarized objects after a year.
+func TestAzure_ListDoesNotCollectSkippedNames(t *testing.T) {
+	t.Parallel()
+	const names = 20_000
+	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"}))
+	c := azureAnswers(t, secret, func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, "<EnumerationResults><Blobs>")
+		for i := range names {
+			fmt.Fprintf(w, "<Blob><Name>log/%05d</Name><Properties/></Blob>", i)
+		}
+		fmt.Fprint(w, "<Blob><Name>proof</Name><Properties/></Blob></Blobs></EnumerationResults>")
+	})
+	found, err := c.List(t.Context(), "", func(name string) string {
+		if name < "proof" {
+			return "proof"
+		}
+		return ""
+	})
+	if err != nil || len(found) != 1 || cap(found) > names/10 {
+		t.Errorf("got %d objects in a list for %d, and %v", len(found), cap(found), err)
+	}
+}
+
 func TestAzure_RefusalWithoutCode(t *testing.T) {
 	t.Parallel()
 	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"}))
