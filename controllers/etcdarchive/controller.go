@@ -28,6 +28,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups/plan"
 	"github.com/quorate/quorate/internal/operator/backups/status"
 	"github.com/quorate/quorate/internal/operator/crd"
+	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/wiring"
 )
@@ -37,6 +38,8 @@ const (
 	poll = 15 * time.Second
 	// startingPoll replaces it during the first minute of a normal start.
 	startingPoll = 2 * time.Second
+	// rewriteAfter is how long a status is not sent again if the API server has dropped some of it.
+	rewriteAfter = 10 * time.Minute
 	// maxMessage bounds the messages of conditions, in bytes. Kubernetes takes 32768.
 	maxMessage = 2400
 )
@@ -66,6 +69,21 @@ type Reconciler struct {
 
 	observed observe.Memory
 	written  act.Memory
+	sent     memory.PerObject[sentStatus]
+}
+
+// sentStatus is the last status update. An older CRD drops the fields that it does not know, so the stored status can
+// differ from it.
+type sentStatus struct {
+	status          v1alpha1.EtcdArchiveStatus
+	resourceVersion string
+	at              time.Time
+}
+
+// repeats reports whether an update with this status would only repeat the last one.
+func (last sentStatus) repeats(seen *backups.Archive, s v1alpha1.EtcdArchiveStatus) bool {
+	recent := last.resourceVersion == seen.Object.ResourceVersion && seen.Now.Sub(last.at) < rewriteAfter
+	return recent && equality.Semantic.DeepEqual(last.status, s)
 }
 
 // SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
@@ -130,6 +148,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			r.Metrics.forget(req.NamespacedName)
 			r.observed.Forget(req.NamespacedName)
 			r.written.Forget(req.NamespacedName)
+			r.sent.Forget(req.String())
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("read the EtcdArchive: %w", err)
@@ -192,9 +211,9 @@ func (r *Reconciler) report(ctx context.Context, seen *backups.Archive, s v1alph
 		cond := &s.Conditions[i]
 		cond.Message = r.Manual.Explain(cond.Reason, "", cond.Message, maxMessage)
 	}
-	a := seen.Object
-	unchanged := equality.Semantic.DeepEqual(a.Status, s)
-	a.Status = s
+	a, key := seen.Object, client.ObjectKeyFromObject(seen.Object).String()
+	unchanged := equality.Semantic.DeepEqual(a.Status, s) || r.sent.Of(key).repeats(seen, s)
+	a.Status = *s.DeepCopy()
 	r.Metrics.set(a, seen.Report, seen.Schedule.Every, seen.Now)
 	if unchanged {
 		return nil
@@ -202,6 +221,7 @@ func (r *Reconciler) report(ctx context.Context, seen *backups.Archive, s v1alph
 	if err := r.Client.Status().Update(ctx, a); err != nil {
 		return fmt.Errorf("write the status: %w", err)
 	}
+	r.sent.Keep(key, sentStatus{s, a.ResourceVersion, seen.Now})
 	return nil
 }
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -31,6 +33,13 @@ func (w *world) expectMessage(kind, words string) {
 	}
 }
 
+func (w *world) cancelWake() {
+	w.hibernate(false)
+	w.etcdDown, w.downReason = true, v1alpha1.ReasonWaking
+	w.run(1)
+	w.hibernate(true)
+}
+
 func TestHibernation_HealthyArchiveStaysReady(t *testing.T) {
 	t.Parallel()
 	inBothModes(t, func(w *world) {
@@ -54,12 +63,27 @@ func TestHibernation_StoppedMembersAreNoFailure(t *testing.T) {
 			w.failure = nil
 			w.runKubernetes()
 		},
+		"the archiver restarts": func(w *world) {
+			w.remove(&corev1.Pod{ObjectMeta: named(archiverPod)})
+			w.reconcile()
+		},
+		"the archiver restarts, and notices before the cluster's status": func(w *world) {
+			w.remove(&corev1.Pod{ObjectMeta: named(archiverPod)})
+			w.failure = archive.ErrNoEtcd
+			w.runDeployment()
+			w.reconcile()
+			w.failure = nil
+		},
+		"a wake is canceled after an upgrade": func(w *world) {
+			w.run(2)
+			w.startOperator()
+			w.archives.Image = "quorate:next"
+			w.run(3)
+			w.cancelWake()
+		},
 		"a wake is canceled": func(w *world) {
 			w.run(5)
-			w.hibernate(false)
-			w.etcdDown, w.downReason = true, v1alpha1.ReasonWaking
-			w.run(1)
-			w.hibernate(true)
+			w.cancelWake()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -130,6 +154,17 @@ func TestHibernation_LastUploadDecides(t *testing.T) {
 	w.stays(2, "Ready=False Archiving=False")
 	w.failure = nil
 	w.stays(2, "Ready=True Archiving=True")
+}
+
+func TestHibernation_RestartDoesNotHideAFailedUpload(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t).archiving()
+	w.hibernate(true)
+	w.failure, w.uploaded, w.received = errors.New("the storage is restarting"), 7, 9
+	w.stays(1, "Ready=False")
+	w.remove(&corev1.Pod{ObjectMeta: named(archiverPod)})
+	w.failure = nil
+	w.stays(5, "Ready=False Archiving=False")
 }
 
 func TestHibernation_PausedClusterKeepsItsSnapshots(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -144,7 +145,7 @@ func (w *world) runCronController() {
 	if !w.has(c) || *c.Spec.Suspend || w.cronStopped || (c.Spec.TimeZone == nil && !w.schedulesTests) {
 		return
 	}
-	since, last := c.CreationTimestamp.Time, &batchv1.Job{ObjectMeta: named(fmt.Sprint(c.Name, "-", w.lastRun.Unix()))}
+	since, last := c.CreationTimestamp.Time, w.lastScheduledJob()
 	if w.lastRun.After(since) {
 		since = w.lastRun
 	}
@@ -158,8 +159,24 @@ func (w *world) runCronController() {
 		}
 		w.remove(last)
 	}
-	w.lastRun = w.now
-	w.createJob(c, fmt.Sprint(c.Name, "-", w.now.Unix()))
+	if w.createJob(c, fmt.Sprint(c.Name, "-", w.now.Unix())) {
+		w.lastRun = w.now
+	}
+}
+
+func (w *world) lastScheduledJob() *batchv1.Job {
+	return &batchv1.Job{ObjectMeta: named(fmt.Sprint(keeper().Name, "-", w.lastRun.Unix()))}
+}
+
+// cronStatus is not stored, so that only the operator's writes change the CronJob's resource version.
+func (w *world) cronStatus(c *batchv1.CronJob) (s batchv1.CronJobStatus) {
+	if w.lastRun.After(c.CreationTimestamp.Time) {
+		s.LastScheduleTime = new(metav1.NewTime(w.lastRun))
+	}
+	if last := w.lastScheduledJob(); w.has(last) && metav1.IsControlledBy(last, c) && len(last.Status.Conditions) == 0 {
+		s.Active = []corev1.ObjectReference{{Name: last.Name, UID: last.UID}}
+	}
+	return s
 }
 
 // runCronJob is kubectl create job --from.
@@ -169,11 +186,17 @@ func (w *world) runCronJob() {
 	}
 }
 
-func (w *world) createJob(c *batchv1.CronJob, name string) {
+// createJob returns false if the Job is not admitted.
+func (w *world) createJob(c *batchv1.CronJob, name string) bool {
 	job := &batchv1.Job{ObjectMeta: named(name), Spec: c.Spec.JobTemplate.Spec}
 	job.Labels = c.Spec.JobTemplate.Labels
 	job.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(c, batchv1.SchemeGroupVersion.WithKind("CronJob"))}
-	w.must(client.IgnoreAlreadyExists(w.Create(w.t.Context(), job)))
+	err := w.Create(w.t.Context(), job)
+	if apierrors.IsForbidden(err) {
+		return false
+	}
+	w.must(client.IgnoreAlreadyExists(err))
+	return true
 }
 
 // runJob makes one attempt in each round.

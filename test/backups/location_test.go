@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -95,6 +96,59 @@ func TestSettings_RenamedSecretIsTriedOnce(t *testing.T) {
 	}
 	edit(w, etcdArchive(), func(a *v1alpha1.EtcdArchive) { a.Spec.Destination = working })
 	w.archiving().expectCopies(3)
+}
+
+func TestSettings_FullQuotaOnlyDelaysTheAttempt(t *testing.T) {
+	t.Parallel()
+	for name, fill := range map[string]func(*world){
+		"Jobs": func(w *world) { w.jobQuota = 1 },
+		"Pods": func(w *world) {
+			w.policy = rejecting("exceeded quota: small, requested: pods=1, used: pods=3, limited: pods=3",
+				func(*corev1.Pod) bool { return true })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t).inBucket("@yearly").archiving()
+			fill(w)
+			w.renameSecret("valid")
+			w.stays(10, "Ready=True ActionRequired=False")
+			w.expectMessage(v1alpha1.ConditionReady, "ResourceQuota small")
+			w.jobQuota, w.policy = 0, nil
+			w.stays(3, "Ready=True ActionRequired=False")
+			w.expectCopies(2)
+		})
+	}
+}
+
+func TestSettings_AttemptLeavesRoomForTheNextJob(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t).inBucket("@yearly").archiving()
+	w.jobQuota = 2
+	w.renameSecret("valid")
+	w.run(3)
+	w.create(etcdBackup())
+	w.stays(3, "Ready=True ActionRequired=False")
+	w.expectBackup(v1alpha1.ReasonStored, "")
+}
+
+func TestUpgrade_OlderCRDCausesFewWrites(t *testing.T) {
+	t.Parallel()
+	inBothModes(t, func(w *world) {
+		w.olderCRD = true
+		before := w.archiving().statusWrites
+		for range 20 {
+			w.now = w.now.Add(15 * time.Second)
+			w.reconcile()
+		}
+		if writes := w.statusWrites - before; writes > 1 {
+			w.t.Errorf("the status was written %d times", writes)
+		}
+		w.olderCRD = false
+		if w.run(10); w.archive().Status.Location == nil {
+			w.t.Error("the location is not recorded after the CRD's upgrade")
+		}
+	})
 }
 
 // An earlier release leaves a status without these fields, also after a rollback.

@@ -3,6 +3,7 @@ package backups
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -51,6 +52,8 @@ type world struct {
 	// archivers counts the archiver Pods that were created, and stored is when one last stored something.
 	archivers int
 	stored    time.Time
+	// statusWrites counts the updates of the EtcdArchive's status.
+	statusWrites int
 	// uploaded is the last revision in the store, and received the last that the current archiver Pod has.
 	uploaded, received int64
 	// lineage is what the archiver last wrote to.
@@ -78,7 +81,7 @@ func newWorld(t *testing.T) *world {
 		WithIndex(&appsv1.Deployment{}, metav1.ObjectNameField, name).
 		WithIndex(&batchv1.CronJob{}, metav1.ObjectNameField, name).
 		WithIndex(&batchv1.Job{}, metav1.ObjectNameField, name).
-		WithInterceptorFuncs(interceptor.Funcs{Create: w.admit, Patch: w.patch}).Build()
+		WithInterceptorFuncs(interceptor.Funcs{Create: w.admit, Patch: w.patch, SubResourceUpdate: w.updateStatus}).Build()
 	w.startOperator()
 	w.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "standard"}}, pvc("standard"), cluster(),
 		etcdArchive())
@@ -104,6 +107,9 @@ func (c jobCache) lacks(job batchv1.Job) bool {
 
 func (c jobCache) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
 	err := c.Client.Get(ctx, key, obj, opts...)
+	if cronJob, is := obj.(*batchv1.CronJob); is && err == nil {
+		cronJob.Status = c.cronStatus(cronJob)
+	}
 	if job, is := obj.(*batchv1.Job); is && err == nil && c.lacks(*job) {
 		return apierrors.NewNotFound(batchv1.Resource("jobs"), key.Name)
 	}
@@ -126,12 +132,29 @@ func (w *world) patch(ctx context.Context, c client.WithWatch, obj client.Object
 	return c.Patch(ctx, obj, patch, opts...)
 }
 
+// updateStatus drops the fields of an EtcdArchive that its CRD does not have.
+func (w *world) updateStatus(
+	ctx context.Context, c client.Client, _ string, obj client.Object, opts ...client.SubResourceUpdateOption,
+) error {
+	if a, is := obj.(*v1alpha1.EtcdArchive); is {
+		w.statusWrites++
+		if w.olderCRD {
+			a.Status.Location, a.Status.TriedSettings, a.Status.UnlistedBackups = nil, nil, nil
+		}
+	}
+	return c.Status().Update(ctx, obj, opts...)
+}
+
 // admit is the API server's admission.
 func (w *world) admit(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption) error {
 	if pod, is := obj.(*corev1.Pod); is && w.policy != nil {
 		if err := w.policy(pod); err != nil {
 			return err
 		}
+	}
+	if _, is := obj.(*batchv1.Job); is && w.jobQuota > 0 && len(w.list(&batchv1.JobList{})) >= w.jobQuota {
+		return apierrors.NewForbidden(batchv1.Resource("jobs"), obj.GetName(), fmt.Errorf("exceeded quota: small, "+
+			"requested: count/jobs.batch=1, used: count/jobs.batch=%d, limited: count/jobs.batch=%[1]d", w.jobQuota))
 	}
 	obj.SetUID(uuid.NewUUID())
 	obj.SetCreationTimestamp(metav1.NewTime(w.now))
@@ -227,6 +250,14 @@ func (w *world) run(rounds int) {
 	}
 }
 
+// runWithoutOperator lets only Kubernetes work for some rounds.
+func (w *world) runWithoutOperator(rounds int) {
+	for range rounds {
+		w.now = w.now.Add(tick)
+		w.runKubernetes()
+	}
+}
+
 // reconcile runs each controller once.
 func (w *world) reconcile() {
 	w.t.Helper()
@@ -288,6 +319,10 @@ type surroundings struct {
 	needs int64
 	// cronJobFrozen is an admission policy that refuses changes of CronJobs.
 	cronJobFrozen bool
+	// olderCRD means that the CRDs were not upgraded with the operator.
+	olderCRD bool
+	// jobQuota is how many Jobs may exist, unless it is 0.
+	jobQuota int
 	// cacheLag is how long the operator's cache lacks a new Job.
 	cacheLag time.Duration
 	// noNodes means that no new Pod can be scheduled.

@@ -32,6 +32,9 @@ type State struct {
 	Blocked bool `json:"blocked,omitempty"`
 }
 
+// FailsToStore reports whether writes are blocked for another reason than members that do not serve.
+func (s *State) FailsToStore() bool { return s.Blocked && s.Fault != FaultNoEtcd }
+
 // NoteStored advances the state when an object has been uploaded. Its name begins with the lineage.
 func (s *State) NoteStored(name string) {
 	lineage, name, _ := strings.Cut(name, "/")

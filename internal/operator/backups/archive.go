@@ -55,8 +55,9 @@ type Archive struct {
 	// Archivers are the archiver Pods that were asked.
 	Archivers []Archiver
 	// StoredUntil is the last time up to which all writes were reported as stored; zero if there was no such report
-	// since the operator started.
+	// since the operator started. FailedSince means that an archiver has failed to store since then.
 	StoredUntil time.Time
+	FailedSince bool
 	// TrialStart is nil unless this reconcile has tried to create a trial Pod.
 	TrialStart *TrialStart
 

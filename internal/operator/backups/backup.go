@@ -114,8 +114,23 @@ func (b *Backup) Unreported() bool {
 func (b *Backup) FullVolume() bool { return b.Failed.isFullVolume() }
 
 // AwaitsLineage reports whether the archive has yet to begin the cluster's lineage. If an attempt began one at the same
-// time, the cluster would have two histories.
-func (b *Backup) AwaitsLineage() bool { return b.Archive != nil && !hasLineage(b.Archive, b.Cluster) }
+// time, the cluster would have two histories. But if the archiver cannot run after a restore, an EtcdBackup is the only
+// way to back up the new cluster.
+func (b *Backup) AwaitsLineage() bool {
+	a := b.Archive
+	if a == nil {
+		return false
+	}
+	restored := replacement(&a.Status, b.Cluster) != ""
+	return !hasLineage(a) || (restored && !hasLostArchiver(a))
+}
+
+// hasLostArchiver reports whether the archiver needs an administrator before it runs or responds.
+func hasLostArchiver(a *v1alpha1.EtcdArchive) bool {
+	ready := ptr.Deref(meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
+	return ready.Reason == v1alpha1.ReasonArchiverNotRunning &&
+		meta.IsStatusConditionTrue(a.Status.Conditions, v1alpha1.ConditionActionRequired)
+}
 
 // NameIsTaken reports whether the Job in the way is not that of a previous EtcdBackup, and so stays.
 func (b *Backup) NameIsTaken() bool {

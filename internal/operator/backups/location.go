@@ -77,8 +77,8 @@ func (a *Archive) HasUntriedSettings() bool {
 	return ptr.Deref(s.TriedSettings, "") != jobs.StorageSettings(a.Object)
 }
 
-// hasLineage reports whether an archive's status shows a lineage of the cluster at the location in its spec.
-func hasLineage(a *v1alpha1.EtcdArchive, c *v1alpha1.EtcdCluster) bool {
+// hasLineage reports whether an archive's status shows a lineage at the location in its spec.
+func hasLineage(a *v1alpha1.EtcdArchive) bool {
 	asked := jobs.LocationOf(a)
-	return a.Status.Lineage != nil && ptr.Deref(a.Status.Location, asked) == asked && replacement(&a.Status, c) == ""
+	return a.Status.Lineage != nil && ptr.Deref(a.Status.Location, asked) == asked
 }

@@ -110,6 +110,8 @@ type Schedule struct {
 	Invalid string
 	// Due is when the next snapshot is due; zero if that is not known.
 	Due time.Time
+	// NextJob is when the CronJob starts a Job, unless it is suspended. It is in the past if a run was missed.
+	NextJob time.Time
 	// Every is the time between two snapshots.
 	Every time.Duration
 }
@@ -122,7 +124,7 @@ func (a *Archive) assessSchedule() {
 		return
 	}
 	next := times.Next(a.Now)
-	a.Schedule = Schedule{Every: times.Next(next).Sub(next)}
+	a.Schedule = Schedule{Every: times.Next(next).Sub(next), NextJob: times.Next(a.lastScheduled())}
 	if a.Report == nil {
 		return
 	}
@@ -130,4 +132,12 @@ func (a *Archive) assessSchedule() {
 	if !a.Hibernated() {
 		a.Schedule.Every = a.Schedule.Due.Sub(a.Report.Until)
 	}
+}
+
+// lastScheduled is the time from which Kubernetes counts missed runs (pkg/controller/cronjob, mostRecentScheduleTime).
+func (a *Archive) lastScheduled() time.Time {
+	if a.CronJob == nil {
+		return a.Now
+	}
+	return ptr.Deref(a.CronJob.Status.LastScheduleTime, a.CronJob.CreationTimestamp).Time
 }

@@ -32,6 +32,8 @@ type Refusals struct {
 	CronJobUnchanged bool
 	// ArchiverPod and JobPod are why the Deployment and a Job get no Pod.
 	ArchiverPod, JobPod *reasons.Problem
+	// Postponed is the quota that has no room for a Job that can wait.
+	Postponed *reasons.Problem
 	// Overridden names the values that admission or another owner does not let the operator set.
 	Overridden reasons.Problems
 }

@@ -3,6 +3,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,9 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/plan"
+	"github.com/quorate/quorate/internal/operator/dryrun"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/owned"
 )
@@ -59,6 +62,10 @@ func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Arc
 		err = e.applyCronJob(ctx, a, d)
 	}
 	refusals.CronJobUnchanged = err != nil
+	refusals.Postponed = e.findFullQuota(ctx, a, d)
+	if refusals.Postponed != nil {
+		d.Run = nil
+	}
 	if err == nil {
 		err = e.endArchiverAndRun(ctx, d)
 	}
@@ -85,6 +92,18 @@ func (e Executor) applyCronJob(ctx context.Context, a *v1alpha1.EtcdArchive, d p
 		cronJob.Spec.Suspend = new(true)
 	}
 	return e.apply(ctx, a, cronJob)
+}
+
+// findFullQuota returns the quota that refuses a Job that can wait, or its Pod; nil if there is none.
+func (e Executor) findFullQuota(ctx context.Context, a *v1alpha1.EtcdArchive, d plan.Archive) *reasons.Problem {
+	if !d.RunCanWait {
+		return nil
+	}
+	err := cmp.Or(e.startRun(ctx, d.Run.DeepCopy(), client.DryRunAll), e.DryRunJobPod(ctx, d.Run))
+	if dryrun.Classify(err) != dryrun.OverQuota {
+		return nil
+	}
+	return backups.OfRefusal(err, a.Spec.ClusterName)
 }
 
 // endArchiverAndRun deletes the archiver, and then starts the Job, if the plan has them.

@@ -34,7 +34,7 @@ func (o Observer) Archive(ctx context.Context, a *v1alpha1.EtcdArchive, now time
 	o.diagnosePods(ctx, seen)
 	o.askArchivers(ctx, seen)
 	seen.Assess()
-	seen.StoredUntil = o.Memory.recallStored(seen)
+	seen.StoredUntil, seen.FailedSince = o.Memory.recallStored(seen)
 	seen.Volume.AttachesOnce = diagnosis.New(o.readerFor(a)).AttachesOnce(ctx, a.Namespace, backups.ClaimOf(a))
 	if seen.FullVolume() {
 		seen.Volume.Size = o.readVolumeSize(ctx, a)

@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -46,19 +47,21 @@ type storedUntil struct {
 	archive  types.UID
 	location string
 	time     time.Time
+	// failed means that an archiver has failed to store since then.
+	failed bool
 }
 
 // recallStored returns the progress in the observation, or else the last one. An archiver that starts with wrong
-// credentials cannot tell what its predecessor has stored, and a status at rest has no such time.
-func (m *Memory) recallStored(seen *backups.Archive) time.Time {
+// credentials or without members cannot tell what its predecessor has stored, and a status at rest has no such time.
+func (m *Memory) recallStored(seen *backups.Archive) (until time.Time, failed bool) {
 	key := client.ObjectKeyFromObject(seen.Object).String()
-	if r := seen.Report; r != nil && !r.Until.IsZero() {
-		m.stored.Keep(key, storedUntil{seen.Object.UID, seen.Location, r.Until})
+	last, r := m.stored.Of(key), ptr.Deref(seen.Report, report.Report{})
+	if !r.Until.IsZero() || last.archive != seen.Object.UID || last.location != seen.Location {
+		last = storedUntil{archive: seen.Object.UID, location: seen.Location, time: r.Until}
 	}
-	if last := m.stored.Of(key); last.archive == seen.Object.UID && last.location == seen.Location {
-		return last.time
-	}
-	return time.Time{}
+	last.failed = last.failed || r.FailsToStore()
+	m.stored.Keep(key, last)
+	return last.time, last.failed
 }
 
 // Forget drops what is known of an archive.

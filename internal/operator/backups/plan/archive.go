@@ -25,6 +25,8 @@ type Archive struct {
 	Run         *batchv1.Job
 	// SuspendForRun means that the CronJob must be suspended, unless Kubernetes would refuse Run.
 	SuspendForRun bool
+	// RunCanWait means that Run only tries new settings, so a full quota is no reason to act.
+	RunCanWait bool
 	// TriesSettings reports whether a snapshot was started with today's storage settings.
 	TriesSettings bool
 

@@ -29,7 +29,7 @@ func clearJobs(seen *backups.Archive, cronJob *batchv1.CronJob) Jobs {
 		switch {
 		case j.Running():
 		case j.Component() != seen.JobComponent(), j.HeldOpen(), j.Finished() && !j.Uses(jobs.LocationOf(seen.Object)),
-			failed && seen.Passed.After(j.FailedAt()): // alerts on failed Jobs would go on
+			isSuperseded(seen, j), failed && seen.Passed.After(j.FailedAt()): // alerts on failed Jobs would go on
 			changes.Delete = append(changes.Delete, j.Job)
 		case j.Outdated(cronJob.Spec.JobTemplate.Spec.Template) && (!failed || metav1.IsControlledBy(j, seen.Object)):
 			changes.Delete = append(changes.Delete, j.Job)
@@ -41,6 +41,14 @@ func clearJobs(seen *backups.Archive, cronJob *batchv1.CronJob) Jobs {
 		}
 	}
 	return changes
+}
+
+// isSuperseded reports whether one of the operator's own Jobs has completed after this one. The CronJob's history limit
+// ignores those, and a quota may have room for only one completed Job.
+func isSuperseded(seen *backups.Archive, j backups.Job) bool {
+	return slices.ContainsFunc(seen.Runs(), func(later backups.Job) bool {
+		return metav1.IsControlledBy(later, seen.Object) && j.Status.CompletionTime.Before(later.Status.CompletionTime)
+	})
 }
 
 // jobsWithoutPod returns the Jobs whose Pods Kubernetes may have refused. Otherwise only events show that.

@@ -3,8 +3,10 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -12,6 +14,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
+
+// suspendAhead is how long before a scheduled time the CronJob is suspended. That leaves room for several polls.
+const suspendAhead = 2 * time.Minute
 
 // extraSnapshot returns the Job of a snapshot that must not wait for the schedule; nil if none is needed.
 func (d *Archive) extraSnapshot(seen *backups.Archive) *batchv1.Job {
@@ -28,6 +33,7 @@ func (d *Archive) extraSnapshot(seen *backups.Archive) *batchv1.Job {
 	case cluster != "":
 		return jobs.ExtraSnapshot(a, d.CronJob, "new", cluster)
 	case seen.HasUntriedSettings() && !d.TriesSettings:
+		d.RunCanWait = true
 		return snapshotAfterEdit(a, d.CronJob)
 	default:
 		return nil
@@ -75,19 +81,22 @@ func newest(all []backups.Job) backups.Job {
 
 // beginOneLineage lets one Job run at a time while the location has no snapshot of the cluster. Two that start together
 // would each begin a lineage, and a restore cannot choose between those. The CronJob's own policy ignores Jobs that it
-// has not started.
+// has not started. Only the operator can resume the CronJob, so it suspends it only if a second Job is imminent.
 // Invariant: the CronJob is suspended only while a Job has attempts left, so it retries a first snapshot that failed.
 func (d *Archive) beginOneLineage(seen *backups.Archive) {
 	d.Jobs.Replacement = nil // the extra snapshot follows
 	runs := seen.Runs()
 	active := slices.DeleteFunc(slices.Clone(runs), func(j backups.Job) bool { return j.Finished() || j.Succeeded() })
 	if len(active) == 0 {
-		d.SuspendForRun = d.Run != nil && !slices.ContainsFunc(runs, func(j backups.Job) bool {
+		d.SuspendForRun = d.Run != nil && startsJobSoon(seen, nil) && !slices.ContainsFunc(runs, func(j backups.Job) bool {
 			return j.Name == d.Run.Name && !slices.Contains(d.Jobs.Delete, j.Job)
 		})
 		return
 	}
-	d.Run, d.CronJob.Spec.Suspend = nil, new(true)
+	d.Run = nil
+	if startsJobSoon(seen, active) {
+		d.CronJob.Spec.Suspend = new(true)
+	}
 	// There can still be several: one that an administrator has started, or one that the cache did not show in time.
 	running := slices.ContainsFunc(active, backups.Job.Running)
 	for _, j := range active {
@@ -96,4 +105,13 @@ func (d *Archive) beginOneLineage(seen *backups.Archive) {
 			d.Jobs.Delete = append(d.Jobs.Delete, j.Job)
 		}
 	}
+}
+
+// startsJobSoon reports whether the CronJob would start a Job next to the active ones. It waits only for its own.
+func startsJobSoon(seen *backups.Archive, active []backups.Job) bool {
+	waits := seen.CronJob != nil && len(active) == 1 &&
+		slices.ContainsFunc(seen.CronJob.Status.Active, func(own corev1.ObjectReference) bool {
+			return own.UID == active[0].UID
+		})
+	return !waits && seen.Schedule.NextJob.Sub(seen.Now) <= suspendAhead
 }

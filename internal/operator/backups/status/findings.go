@@ -12,6 +12,9 @@ func (v archiveView) findings() (all []string) {
 	if v.Moved() && v.Hibernated() {
 		all = append(all, "This describes "+v.Location+". The new endpoint is tried when the cluster wakes up")
 	}
+	if p := v.refusals.Postponed; p != nil {
+		all = append(all, "No snapshot has tried the new storage settings yet: "+p.Message)
+	}
 	r := v.Report
 	if r == nil {
 		return all

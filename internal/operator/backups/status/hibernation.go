@@ -33,7 +33,7 @@ func (v archiveView) hibernatedLog(s *v1alpha1.EtcdArchiveStatus) verdict {
 		v1alpha1.ReasonNotStored, v1alpha1.ReasonArchiverNotRunning, reasons.ClusterUnavailable.Reason,
 	}, last.Reason)
 	switch {
-	case r.Received > r.Revision && r.Blocked && r.Fault != report.FaultNoEtcd:
+	case r.Received > r.Revision && r.FailsToStore():
 		return v.leftUnstored(v1alpha1.ReasonNotStored, v.unstoredWrites(s), v.Stopped)
 	case healthy && s.NewestSnapshot != nil: // spec.snapshots was removed since
 		return snapshotKept(s.NewestSnapshot.Time.Time)
@@ -49,11 +49,15 @@ func (v archiveView) hibernatedLog(s *v1alpha1.EtcdArchiveStatus) verdict {
 }
 
 // hasStoredAll reports whether the archiver followed the cluster until it stopped, and has stored all that it received.
-// The condition may still have turned false: during the last upload, during a wake that was canceled, or because the
-// archiver missed the members before the cluster's status did.
+// The condition may still have turned false: during the last upload, during a restart, during a wake that was canceled,
+// or because the archiver missed the members before the cluster's status did.
 func (v archiveView) hasStoredAll(r report.Report) bool {
 	received := max(r.Received, ptr.Deref(v.Object.Status.ReceivedRevision, 0))
-	followed := !v.StoppedAt().IsZero() && v.StoppedAt().Sub(r.Until) <= late+jobs.ArchiveInterval(v.Object)
+	until := r.Until
+	if until.IsZero() && !v.FailedSince {
+		until = v.StoredUntil // a new archiver learns that only from a cluster that serves
+	}
+	followed := !v.StoppedAt().IsZero() && v.StoppedAt().Sub(until) <= late+jobs.ArchiveInterval(v.Object)
 	return followed && r.Revision >= received
 }
 
