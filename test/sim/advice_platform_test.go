@@ -97,6 +97,12 @@ func TestAdvice_NodeOfLocalVolumeIsFull(t *testing.T) {
 	})
 }
 
+func TestAdvice_NodeOfLocalVolumeIsDrained(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.kube.drain(w.pod("demo-1").Spec.NodeName)
+	w.follow(advice.Follows(t, reasons.UncordonOrReplace), func(text string) { w.kube.uncordon(w.named(text, "Uncordon node ")) })
+}
+
 func TestAdvice_PolicyDeniesInspection(t *testing.T) {
 	const denial = "ValidatingAdmissionPolicy 'pods' with binding 'pods' denied request: not allowed"
 	t.Run("for its nodeName", func(t *testing.T) {

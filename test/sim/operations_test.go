@@ -61,6 +61,9 @@ func TestOperations_HaveOneReason(t *testing.T) {
 			w.store.drop(ref{"PersistentVolumeClaim", namespace, pvcOf(pod)})
 			w.tick()
 		}},
+		"a repair that begins while the member runs": {replicas: 3, want: "ReplacingMember", begin: func(w *advised) {
+			w.suffer(w.pod("demo-2"), pvcDeleted)
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := atRestWith(t, row.replicas, row.spec...)
@@ -122,6 +125,21 @@ func TestOutage_LooksLikeOne(t *testing.T) {
 		got := meta.FindStatusCondition(w.cluster().Status.Conditions, condition)
 		if got.Reason != want || !strings.Contains(strings.ToLower(got.Message), "quota") {
 			t.Errorf("%s is %s, want %s with the cause: %s", condition, got.Reason, want, got.Message)
+		}
+	}
+}
+
+func TestOutage_NamesDeadNodes(t *testing.T) {
+	w := atRestWith(t, 3)
+	dead := []string{w.pod("demo-0").Spec.NodeName, w.pod("demo-1").Spec.NodeName}
+	for _, node := range dead {
+		w.kube.powerOff(node)
+	}
+	w.wait(2 * time.Minute)
+	message := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionAvailable).Message
+	for _, node := range dead {
+		if !strings.Contains(message, node) {
+			t.Errorf("Available does not name %s: %s", node, message)
 		}
 	}
 }

@@ -162,6 +162,8 @@ func (c *Cluster) explainSilence(m *Member) string {
 		return "is not running: " + Truncate(m.Pod.Waiting, maxWaiting)
 	case !m.Pod.Running:
 		return "is not running yet"
+	case m.Pod.WasReady && c.isNodeDown(m.Pod.Node):
+		return "is not responding, and its node " + m.Pod.Node + " is not ready"
 	case m.Process.Hung():
 		return "is hung: etcd does not answer its liveness check"
 	case m.Process.Busy != "":

@@ -28,6 +28,12 @@ type Node struct {
 // its out-of-service taint until an administrator removes it.
 func (n Node) TakesPods() bool { return n.Ready && !n.Unschedulable && !n.OutOfService && !n.Repels }
 
+// isNodeDown reports whether the node is known, and not ready. Its Pods then say nothing about their containers.
+func (c *Cluster) isNodeDown(name string) bool {
+	n, known := c.Nodes[name]
+	return known && !n.Ready
+}
+
 // CountNodesIn counts the known nodes of a zone, and those that are ready.
 func (c *Cluster) CountNodesIn(zone string) (all, ready int) {
 	for _, n := range c.Nodes {

@@ -62,6 +62,8 @@ func operationOf(c *state.Cluster, reason string, blockers reasons.Problems, deg
 	}
 	last := lastOperation(c)
 	switch first := firstOperation(reason, blockers); {
+	case first == v1alpha1.ReasonMovingMember && isLosingVolume(c):
+		return v1alpha1.ReasonReplacingMember
 	case first == v1alpha1.ReasonMovingMember && onlyMovesBack(c):
 		return cmp.Or(last, first)
 	case operations[first] < scaling, first == sizeChange(c), operations[first] == housekeeping:
@@ -129,4 +131,12 @@ func sizeChange(c *state.Cluster) string {
 func onlyMovesBack(c *state.Cluster) bool {
 	left := drift.MembersToRelocate(c)
 	return len(left) > 0 && !slices.ContainsFunc(left, func(m state.Member) bool { return !health.InSurgeSlot(c, m) })
+}
+
+// isLosingVolume reports whether a voter's volume is lost once its Pod stops. Relocating that voter is a repair, and
+// continues as one if the Pod stops first.
+func isLosingVolume(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		return m.Sealed() && health.WhyEndangered(c, m) != ""
+	})
 }

@@ -157,7 +157,7 @@ func (c Cluster) urgency() int {
 // its backups need action, or it has lost a volume while hibernated, and 2 if it is unavailable.
 func (c Cluster) Health() int {
 	switch {
-	case c.LostVolumes:
+	case c.LostVolumes, c.State == Hibernated && c.ArchiveWaits():
 		return 1
 	case c.State == Hibernated, c.State == Deleting, c.State == Serving && !c.Act && !c.ArchiveWaits():
 		return 0

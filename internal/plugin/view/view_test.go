@@ -15,6 +15,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files instead of comparing with them")
 
+func TestHealth_HibernatedWithFailingBackups(t *testing.T) {
+	c := view.Cluster{State: view.Hibernated, Archives: []view.Archive{{Act: true}}}
+	if c.Health() != 1 {
+		t.Errorf("health %d, want 1", c.Health())
+	}
+}
+
 func TestTextOfACluster(t *testing.T) {
 	for name, s := range viewtest.Scenes {
 		t.Run(name, func(t *testing.T) {

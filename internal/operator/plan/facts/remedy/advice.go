@@ -40,7 +40,15 @@ func ReplacementAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if !stuck || alone || m.Rebound() || !c.Etcd.Listed || health.ReplacementRequested(c, m) {
 		return reasons.NoAction
 	}
+	if !unusable && awaitsUncordon(c, m) {
+		return reasons.UncordonOrReplace.With(m.NodeName(), RequestReplacement(c, m))
+	}
 	return reasons.ReplaceMember.With(RequestReplacement(c, m))
+}
+
+// awaitsUncordon reports whether an evicted member can only start on its former node, which is cordoned.
+func awaitsUncordon(c *state.Cluster, m state.Member) bool {
+	return nodes.WhyStranded(c, m) != "" && !m.Volume.PV.Excluded && c.Nodes[m.NodeName()].Unschedulable
 }
 
 // RequestReplacement is the command that requests the replacement of the member.

@@ -84,7 +84,7 @@ func JoinsInOutage(c *state.Cluster, m state.Member) bool {
 func describeMember(c *state.Cluster, m state.Member) string {
 	p := m.Pod
 	text := m.Name + " " + cmp.Or(m.Reason, "is not ready"+p.BlockerSuffix())
-	if p.Node != "" {
+	if p.Node != "" && !strings.Contains(text, "node "+p.Node) {
 		text += cmp.Or(nodes.DescribeIfDown(c, p.Node), " (node "+p.Node+")")
 	}
 	if p.LastWarning != "" {
