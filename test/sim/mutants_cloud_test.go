@@ -87,6 +87,10 @@ func poolMutants() []mutant {
 			planDir+"facts/templates/separation.go", "&& c.Nodes[m.NodeName()].TakesPods()", "&& (MUTANT || c.Nodes[m.NodeName()].TakesPods())"),
 		in("separate nodes are required later; a quota of three Pods, an edit at 30 | none", "repeat an attempt after every edit", apart,
 			planDir+"rules/canary/attempt.go", "|| c.Latch.Canaries.NoNodeFor ==", "|| !MUTANT && c.Latch.Canaries.NoNodeFor =="),
+		in("five become three while a zone is down for 40, and restart; required zones | none", "restart a voter that a scale-down has left skewed",
+			"a restarting voter gets its room back", planDir+"facts/templates/resources.go", "case m.IsSkewed():", "case m.IsSkewed() && !MUTANT:"),
+		in("five become three while a zone is down for 40, and lose a Pod; required zones | none", "remove the learner that a skewed voter needs",
+			"a restarting voter gets its room back", planDir+"rules/scale/move_back.go", "return m.IsSkewed() ||", "return !MUTANT && m.IsSkewed() ||"),
 		in("zones are required later; in one zone, whose node is tainted from 5 to 20 | none", "let a taint release a held rollout", apart,
 			"internal/cluster/scheduling/separation.go", "if n.Name == name {", "if n.Name == name && !MUTANT {"),
 	}

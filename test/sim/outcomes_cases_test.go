@@ -196,10 +196,24 @@ func refusedSeparation() []situation {
 
 func sizeChanges() []situation {
 	scalesTo := func(replicas int32) timeline { return timeline{0: func(p *nodePool) { scale(p.world, replicas) }} }
+	skewedBefore := func(edit func(*nodePool)) timeline {
+		return timeline{0: zoneFails("a"), 2: scalesTo(3)[0], 10: edit, 40: zoneReturns}
+	}
+	upgrades := func(p *nodePool) { p.edit(release("3.7.3")) }
+	onOlderMinor := func(s *v1alpha1.EtcdClusterSpec) {
+		requireZones(s)
+		release("3.6.14")(s)
+	}
 	abrupt := autoscaler{name: "packs, stops nodes at once", growth: 9, shrinks: true, packs: true}
 	return []situation{
 		{"three become five; required nodes", zonal("abc"), 3, requireNodes, scalesTo(5), withAndWithout},
 		{"five become three; required zones", zonal("abcab"), 5, requireZones, scalesTo(3), only(atMinimum)},
+		{"five become three while a zone is down for 40, and restart; required zones", zonal("abcab"), 5, requireZones,
+			skewedBefore(func(p *nodePool) { p.restartAll() }), only(fixedSize)},
+		{"five become three while a zone is down for 40, and lose a Pod; required zones", zonal("abcab"), 5, requireZones,
+			skewedBefore(func(p *nodePool) { p.deletePods("demo-4") }), only(fixedSize)},
+		{"five become three while a zone is down for 40, and upgrade; required zones", zonal("abcab"), 5, onOlderMinor,
+			skewedBefore(upgrades), only(fixedSize)},
 		{"nodes are underused; default placement", zonal("aaa"), 3, defaultPlacement, nil, only(packing, abrupt)},
 		{"nodes are underused; required nodes", zonal("aaa"), 3, requireNodes, nil, only(packing)},
 	}

@@ -39,6 +39,11 @@ func (r Request) compares(rule corev1.TopologySpreadConstraint, n Node) bool {
 	return (!honorsAffinity || r.matches(n)) && (!honorsTaints || takesPods(n))
 }
 
+// SeparationRulesOut reports whether only required separation leaves the member no node next to the others.
+func (nodes Nodes) SeparationRulesOut(r Request, others Placement) bool {
+	return len(nodes.Hosts(r, others)) == 0 && len(nodes.Hosts(r.keeping(noRule), nil)) > 0
+}
+
 // Voter is a running member that a rollout is going to restart.
 type Voter struct {
 	Node    string

@@ -25,6 +25,9 @@ type PV struct {
 	// Excluded reports whether there are Hosts, but spec.podTemplate (NodeSelector, required node affinity) allows none of
 	// them. A new Pod could not be scheduled.
 	Excluded bool
+	// Skewed reports whether a scale-down has left the voters so uneven that required separation allows none of the nodes
+	// that can attach it. A new Pod could not be scheduled until the move back has added a member.
+	Skewed bool
 	// Move is nil unless an unproven template has new rules to keep members apart, and the member could not restart with
 	// it on its node.
 	Move *Move
@@ -46,6 +49,9 @@ type Move struct {
 
 // MustMove reports whether it is known to have a Move.
 func (d *PV) MustMove() bool { return d != nil && d.Move != nil }
+
+// IsSkewed reports whether the member's volume is known to be Skewed.
+func (m Member) IsSkewed() bool { return m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Skewed }
 
 // IsZonal reports whether it is known to be Zonal.
 func (d *PV) IsZonal() bool { return d != nil && d.Zonal }

@@ -64,7 +64,8 @@ func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state
 // readPlaces reads where members could run, as far as that matters now.
 func (o *Observer) readPlaces(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	return errors.Join(o.readPVs(ctx, reader, c), o.readRoom(ctx, reader, c), o.readSpare(ctx, reader, c),
-		o.countZones(ctx, reader, c), o.findColocated(ctx, reader, c), o.readReplacementRoom(ctx, reader, c))
+		o.countZones(ctx, reader, c), o.findColocated(ctx, reader, c), o.findSkewed(ctx, reader, c),
+		o.readReplacementRoom(ctx, reader, c))
 }
 
 func nodesOf(c *state.Cluster) []string {

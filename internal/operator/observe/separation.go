@@ -22,7 +22,7 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		return err
 	}
 	var voters []scheduling.Voter
-	members := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || m.Volume.PV == nil })
+	members := votersWithPV(c)
 	for _, m := range members {
 		request, err := requestOf(ctx, reader, c, m)
 		if err != nil {
@@ -38,4 +38,36 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		members[i].Volume.PV.Move = move
 	}
 	return nil
+}
+
+// findSkewed finds the voters that could not restart where a scale-down has left them. It removes unhealthy voters
+// first, so all of a zone may be gone, and the scheduler checks a spread constraint again for each new Pod.
+func (o *Observer) findSkewed(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	mustMoveBack := func(m state.Member) bool { return m.ScaledDown() && m.Slot >= c.Replicas() }
+	if !slices.ContainsFunc(c.Members, mustMoveBack) || len(member.Separation(c.Object)) == 0 ||
+		member.HasUnprovenSeparation(c) {
+		return nil
+	}
+	nodes, err := o.listNodes(ctx, reader, c)
+	if err != nil {
+		return err
+	}
+	placed := scheduling.Placement{}
+	for _, m := range c.Voters() {
+		placed[m.NodeName()]++
+	}
+	for _, m := range votersWithPV(c) {
+		request, err := requestOf(ctx, reader, c, m)
+		if err != nil {
+			return err
+		}
+		placed[m.NodeName()]--
+		m.Volume.PV.Skewed = nodes.SeparationRulesOut(request, placed)
+		placed[m.NodeName()]++
+	}
+	return nil
+}
+
+func votersWithPV(c *state.Cluster) []state.Member {
+	return slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || m.Volume.PV == nil })
 }

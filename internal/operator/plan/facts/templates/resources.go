@@ -43,6 +43,8 @@ func WhyUnschedulable(c *state.Cluster, m state.Member) string {
 	switch node, known := c.Nodes[m.Pod.Node]; {
 	case m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Excluded:
 		return "its volume cannot be attached to any node that spec.podTemplate allows"
+	case m.IsSkewed():
+		return "since the scale-down, the required spread allows no node that can attach its volume"
 	case FitsNoNode(c, m):
 		return "no known node has the CPU and memory that the spec asks for"
 	case known && !node.Ready:

@@ -98,6 +98,8 @@ func WhyMinorMustWait(c *state.Cluster) string {
 		return "a restore is about to replace the cluster"
 	case c.Learner() != nil:
 		return c.Learner().Name + " must be promoted or removed first"
+	case slices.ContainsFunc(c.Members, state.Member.IsSkewed):
+		return "since the scale-down, the required spread would keep a member from restarting"
 	case len(c.Etcd.Alarms) > 0:
 		return fmt.Sprintf("etcd has raised the alarm %s", c.Etcd.Alarms[0].Type)
 	case c.VoterCount() != c.Replicas():

@@ -76,7 +76,8 @@ func membersMustChange(w *planner.Planner) bool {
 	c := w.Cluster
 	next, changing := drift.NextToChange(c)
 	rollsOut := len(changing) > 0 && remedy.WhyWouldNotReturn(c, next) == ""
-	changesMinor := w.WaitsFor(v1alpha1.ReasonUpgrading) || w.WaitsFor(v1alpha1.ReasonDowngrading) ||
+	wantsMinor := w.WaitsFor(v1alpha1.ReasonUpgrading) || w.WaitsFor(v1alpha1.ReasonDowngrading)
+	changesMinor := (wantsMinor && !slices.ContainsFunc(c.Members, state.Member.IsSkewed)) ||
 		releases.Minor(c.Latch.Version) != releases.Minor(versions.LowestRunning(c))
 	return w.PDB.ProtectAll || rollsOut || changesMinor
 }
@@ -94,10 +95,11 @@ func whyMoveBackStops(c *state.Cluster, l state.Member) string {
 	return ""
 }
 
-// votersDown names the voters that may need a new Pod, or are waiting for a node.
+// votersDown names the voters that may need a new Pod, or are waiting for a node. A skewed voter does not count, because
+// it gets no node before the learner does.
 func votersDown(c *state.Cluster) string {
 	return state.JoinNames(slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
-		return m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung()
+		return m.IsSkewed() || m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung()
 	}))
 }
 
