@@ -11,7 +11,7 @@ var (
 	RestartPod                = action("Restart it, which keeps its data: kubectl -n %s delete pod %s")
 	ReplaceRedundantMember    = action("The other members have all of its data. To replace it, run %s")
 	ReplaceMember             = action("To replace it, run %s")
-	UncordonOrReplace         = action("Uncordon node %s when its maintenance is over. To replace the member instead, run %s")
+	UncordonOrReplace         = action("Uncordon node %s after its maintenance, or replace the member with %s")
 	WakeUntilReadable         = action("Remove spec.hibernated until it can be read")
 	WakeUntilReplaced         = action("Remove spec.hibernated until the member is replaced")
 	WakeToRepair              = action("Keep its other PVCs and any Released PersistentVolume or disk snapshot, " +

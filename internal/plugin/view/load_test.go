@@ -82,7 +82,7 @@ func TestMember_UnhealthyAndAvoided(t *testing.T) {
 	k := viewtest.In("node-away")
 	k.Clusters[0].Status.Members[1].Slow = &v1alpha1.SlowStatus{Message: new("its disk hangs"), Avoided: new(true)}
 	text := view.Build(*k).Clusters[0].Text(viewtest.Now, 0)
-	for _, want := range []string{"2 of 3 healthy", "Unhealthy, avoided", "not responding; its disk hangs"} {
+	for _, want := range []string{"2 of 3 healthy", "Unhealthy, avoided", "is not ready; its disk hangs"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the status lacks %q:\n%s", want, text)
 		}

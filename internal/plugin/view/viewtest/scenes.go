@@ -13,7 +13,7 @@ import (
 
 // The messages in these scenes are the operator's own. Update them when its wording changes.
 const (
-	silent   = "is running but not responding"
+	silent   = "is not responding, and its node node-b is not ready"
 	nodeDown = "demo-1 is down: its node node-b is not ready and still holds its volume. Unless it recovers, it will " +
 		"be replaced after 2026-12-21T02:04:00Z"
 	noImage = "image registry.k8s.io/etcd:v3.6.98-0 does not exist"
