@@ -95,8 +95,8 @@ func whyMoveBackStops(c *state.Cluster, l state.Member) string {
 	return ""
 }
 
-// votersDown names the voters that may need a new Pod, or are waiting for a node. A skewed voter does not count, because
-// it gets no node before the learner does.
+// votersDown names the voters that may need a new Pod, or are waiting for a node. A skewed voter does not count,
+// because it gets no node before the learner does.
 func votersDown(c *state.Cluster) string {
 	return state.JoinNames(slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		return m.IsSkewed() || m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung()
