@@ -99,7 +99,7 @@ func whyMoveBackStops(c *state.Cluster, l state.Member) string {
 // because it gets no node before the learner does.
 func votersDown(c *state.Cluster) string {
 	return state.JoinNames(slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
-		return m.IsSkewed() || m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung()
+		return m.IsSkewed() || (m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung())
 	}))
 }
 
