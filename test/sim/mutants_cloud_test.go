@@ -70,7 +70,7 @@ func poolMutants() []mutant {
 		in("a node is off for 50; required nodes, hand-made volumes without a class | at its minimum", "expect a provisioner for a volume without a class", gains,
 			"internal/operator/observe/replacement.go", `|| c.NewVolumeClass() == ""`, `|| !MUTANT && c.NewVolumeClass() == ""`),
 		in("zone a is down until 50, b from 45; five, required zones | at its minimum", "give up a volume in a required zone", gains,
-			room, "return requiresZone(c) && (", "return !MUTANT && requiresZone(c) && ("),
+			room, "c.NoRoom && requiresZone(c)", "!MUTANT && c.NoRoom && requiresZone(c)"),
 		in("a node hangs, another member is evicted at 25; five, required nodes | none", "let a placeholder take the room of a voter", "a restarting voter gets its room back",
 			planDir+"rules/placeholder/placeholder.go", "&& !isVoterRestarting(w)", "&& (MUTANT || !isVoterRestarting(w))"),
 		in("a node hangs, and a full one is added at 3; required zones, a PriorityClass | none", "keep a replacement's placeholder from preempting", preempts,

@@ -75,6 +75,10 @@ func zoneFailures() []situation {
 		{"a zone is down for 50; required zones", zonal("abcA"), 3, requireZones, downFor(50), everyPoolSize},
 		{"a zone is down for 70, without Nodes from 20; required zones", zonal("abcA"), 3, requireZones,
 			timeline{0: zoneFails("a"), 20: zoneIsDeleted, 70: zoneReturns}, only(atMinimum)},
+		{"a zone stays down, without Nodes from 5; a spread without minDomains", zonal("abc"), 3, spreadOverExistingZones,
+			timeline{0: zoneFails("a"), 5: zoneIsDeleted}, only(atMinimum)},
+		{"a zone stays down, and a fourth is added at 20; required zones", zonal("abcA"), 3, requireZones,
+			timeline{0: zoneFails("a"), 20: func(p *nodePool) { p.kube.addNodeIn("d") }}, only(fixedSize)},
 		{"a zone stays down; required nodes", zonal("abcA"), 3, requireNodes, timeline{0: zoneFails("a")}, only(atMinimum)},
 		{"a node is deleted, its zone is sold out; required nodes", zonal("abc"), 3, requireNodes, timeline{0: zoneIsDeleted}, only(atMinimum)},
 		{"zone a is down, c from 45; five, required zones", zonal("abcab"), 5, requireZones,
@@ -246,6 +250,11 @@ func withPriority(placement specEdit) specEdit {
 
 // requireZones is the placement of the production sample.
 var requireZones = spreadOver(corev1.LabelTopologyZone)
+
+func spreadOverExistingZones(s *v1alpha1.EtcdClusterSpec) {
+	requireZones(s)
+	s.PodTemplate.Spec.TopologySpreadConstraints[0].MinDomains = nil
+}
 
 func spreadOver(key string) specEdit {
 	return inPod(func(p *v1alpha1.PodSpec) {

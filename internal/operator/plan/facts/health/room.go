@@ -69,8 +69,9 @@ func AwaitsRoom(c *state.Cluster, m state.Member) bool {
 }
 
 // needsAbsentZone reports whether the replacement needs the member's zone, which seems unable to provide a node.
+// It does not if an existing node could run it, as in a fourth zone, or once a spread no longer counts a deleted zone.
 func needsAbsentZone(c *state.Cluster, m state.Member) bool {
-	return requiresZone(c) && (nodes.ZoneOutageLasts(c, m) || takesAnyNode(c, m))
+	return c.NoRoom && requiresZone(c) && (nodes.ZoneOutageLasts(c, m) || takesAnyNode(c, m))
 }
 
 func requiresZone(c *state.Cluster) bool {
@@ -103,10 +104,10 @@ func PlaceholderDue(c *state.Cluster, m state.Member) (time.Time, bool) {
 	}
 	switch {
 	case c.PlaceholderOf(m.Name) != nil:
-		return c.Now, !requiresZone(c) || !takesAnyNode(c, m)
+		return c.Now, !c.NoRoom || !requiresZone(c) || !takesAnyNode(c, m)
 	case c.NoRoom:
 		return l.CountsAt.Add(-nodes.ArrivalTime), !needsAbsentZone(c, m)
 	default:
-		return c.Now, c.Shortages[m.ID].Seen && !needsAbsentZone(c, m)
+		return c.Now, c.Shortages[m.ID].Seen
 	}
 }
