@@ -178,6 +178,8 @@ func addedSeparation() []situation {
 		{"a spread is added while a node is cordoned for 60; required nodes", zonal("aaa"), 3, requireNodes, whileCordoned, withAndWithout},
 		{"zones are required later; in one zone, whose node is tainted from 5 to 20", zonal("a"), 3, defaultPlacement, tainted, only(fixedSize)},
 		{"zones are required later; in one zone, and members are replaced as advised", zonal("a"), 3, defaultPlacement, advised, only(atMinimum)},
+		{"a node hangs, and separate nodes are required at 10; required zones", zonal("abc"), 3, requireZones,
+			timeline{0: nodeHangs, 10: adds(requireNodes)[0]}, only(atMinimum)},
 		{"zones are required later; in two zones", zonal("aab"), 3, defaultPlacement, adds(requireZones), only(atMinimum)},
 	}
 }

@@ -25,7 +25,10 @@ func Reconcile(w *planner.Planner) {
 	c := w.Cluster
 	var wanted []choices
 	if !w.HasEnded() && c.Etcd.Listed && !c.Hibernated() && !isVoterRestarting(w) {
-		wanted = slices.Concat(forReplacements(w), forSeparation(c))
+		wanted = forReplacements(w)
+		if len(wanted) == 0 { // a member has only one placeholder, and no rollout continues before the repair
+			wanted = forSeparation(c)
+		}
 	}
 	for _, p := range c.Placeholders {
 		isWanted := slices.ContainsFunc(wanted, func(list choices) bool { return list[0].Member == p.Member })
