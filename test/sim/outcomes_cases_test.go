@@ -172,6 +172,8 @@ func addedSeparation() []situation {
 			timeline{0: adds(requireNodes)[0], 30: inTurn(nodeIsAdded, newNodeIsFilled)}, only(fixedSize)},
 		{"separate nodes are required later; local disks", localIn("ab"), 3, defaultPlacement, adds(requireNodes), withAndWithout},
 		{"separate nodes are required later; five on two nodes", zonal("aa"), 5, defaultPlacement, adds(requireNodes), only(atMinimum)},
+		{"separate nodes are required later; five, required zones, a node affinity", zonal("abc"), 5, withNodeAffinity(requireZones),
+			adds(withNodeAffinity(requireNodes)), only(atMinimum)},
 		{"a spread over nodes is required later; on one node", zonal("a"), 3, defaultPlacement, adds(spreadOver(corev1.LabelHostname)), only(atMinimum)},
 		{"a spread over nodes is required later; five, local disks, a tainted node", localIn("abcA"), 5, defaultPlacement,
 			adds(spreadOver(corev1.LabelHostname)), only(fixedSize)},
@@ -247,6 +249,22 @@ func withPriority(placement specEdit) specEdit {
 	return func(s *v1alpha1.EtcdClusterSpec) {
 		placement(s)
 		inPod(func(p *v1alpha1.PodSpec) { p.PriorityClassName = new("high") })(s)
+	}
+}
+
+// withNodeAffinity stands for a dedicated node pool. It excludes no node.
+func withNodeAffinity(placement specEdit) specEdit {
+	return func(s *v1alpha1.EtcdClusterSpec) {
+		placement(s)
+		pod := s.PodTemplate.Spec
+		if pod.Affinity == nil {
+			pod.Affinity = &corev1.Affinity{}
+		}
+		pod.Affinity.NodeAffinity = &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
+			NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{
+				{Key: corev1.LabelTopologyZone, Operator: corev1.NodeSelectorOpIn, Values: []string{"a", "b", "c"}},
+			}}},
+		}}
 	}
 }
 

@@ -33,8 +33,11 @@ func PlacePlaceholder(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, counted []st
 		if selects(rule.LabelSelector, own) {
 			rule.LabelSelector, rule.MatchLabelKeys = others, nil
 		}
-		if keepsDomains { // a volume hides no zone from the rule, but a node affinity would
+		switch {
+		case keepsDomains: // a volume hides no zone from the rule, but a node affinity would
 			rule.NodeAffinityPolicy = new(corev1.NodeInclusionPolicyIgnore)
+		case nodes != nil && SeparatesZones(rule): // it sees only the volume's zone, and would allow no second Pod there
+			rule.MinDomains = nil
 		}
 		pod.TopologySpreadConstraints = append(pod.TopologySpreadConstraints, rule)
 	}
