@@ -174,6 +174,7 @@ func addedSeparation() []situation {
 		{"separate nodes are required later; five on two nodes", zonal("aa"), 5, defaultPlacement, adds(requireNodes), only(atMinimum)},
 		{"separate nodes are required later; five, required zones, a node affinity", zonal("abc"), 5, withNodeAffinity(requireZones),
 			adds(withNodeAffinity(requireNodes)), only(atMinimum)},
+		{"separate nodes are required later; five, required zones", zonal("abc"), 5, requireZones, adds(requireNodes), only(atMinimum)},
 		{"a spread over nodes is required later; on one node", zonal("a"), 3, defaultPlacement, adds(spreadOver(corev1.LabelHostname)), only(atMinimum)},
 		{"a spread over nodes is required later; five, local disks, a tainted node", localIn("abcA"), 5, defaultPlacement,
 			adds(spreadOver(corev1.LabelHostname)), only(fixedSize)},

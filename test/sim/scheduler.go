@@ -181,7 +181,8 @@ func isSelected(pod *corev1.Pod, by *metav1.LabelSelector) bool {
 }
 
 // exceedsSkew follows podtopologyspread with its default policies: tainted and unready nodes count as domains, and
-// those that the Pod's affinity excludes do not. The Pod adds to its domain only if the constraint selects it.
+// those that the Pod's affinity excludes do not, unless the constraint ignores the affinity, as a placeholder's may.
+// The Pod adds to its domain only if the constraint selects it.
 func (k *kube) exceedsSkew(pod *corev1.Pod, s corev1.TopologySpreadConstraint, node *corev1.Node) bool {
 	domain, labeled := node.Labels[s.TopologyKey]
 	if !labeled {
@@ -191,8 +192,9 @@ func (k *kube) exceedsSkew(pod *corev1.Pod, s corev1.TopologySpreadConstraint, n
 		return p.UID != pod.UID && p.DeletionTimestamp == nil && isSelected(p, s.LabelSelector)
 	})
 	counts := map[string]int{domain: 0}
+	ignoresAffinity := s.NodeAffinityPolicy != nil && *s.NodeAffinityPolicy == corev1.NodeInclusionPolicyIgnore
 	for _, n := range view[*corev1.Node](k.world.store) {
-		if value, has := n.Labels[s.TopologyKey]; has && satisfies(n, requiredNodes(pod)) {
+		if value, has := n.Labels[s.TopologyKey]; has && (ignoresAffinity || satisfies(n, requiredNodes(pod))) {
 			counts[value] += onNode[n.Name]
 		}
 	}
