@@ -23,13 +23,14 @@ func TestPodDryRun_ValidatesBeforeAlreadyExists(t *testing.T) {
 	namespace := newNamespace(t)
 	cluster := &v1alpha1.EtcdCluster{}
 	cluster.Namespace, cluster.Name, cluster.UID = namespace, "demo", "uid-demo"
-	for _, object := range []client.Object{memberPod(cluster), &corev1.LimitRange{
+	// The LimitRange comes first. Admitting a Pod without one makes the API server cache that the namespace has none.
+	for _, object := range []client.Object{&corev1.LimitRange{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "small"},
 		Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{
 			Type: corev1.LimitTypeContainer,
 			Max:  corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")},
 		}}},
-	}} {
+	}, memberPod(cluster)} {
 		if err := server.Client.Create(t.Context(), object); err != nil {
 			t.Fatalf("create %T: %v", object, err)
 		}
