@@ -19,10 +19,11 @@ func TestJourney_FullQuotaReportedAndVolumesGrowOnline(t *testing.T) {
 	c.ready()
 	pods := c.podUIDs()
 	w := c.write()
-	c.putUntilNoSpace(100)
 	c.await("waiting until the status says what to do", func(obj *v1alpha1.EtcdCluster) string {
 		if why := framework.HasCondition(
 			obj, v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonAlarm); why != "" {
+			// A defragmentation can free enough space to end an alarm, so this may take more than one round.
+			c.putUntilNoSpace(100)
 			return why
 		}
 		return framework.Mentions(obj, v1alpha1.ConditionDegraded, "set maintenance.compactOnNoSpace")

@@ -140,7 +140,6 @@ func (c *cluster) putUntilNoSpace(n int) {
 			cancel()
 		}
 		if errors.Is(err, rpctypes.ErrNoSpace) {
-			c.t.Logf("the quota is reached after %d writes", i)
 			return
 		}
 		if err != nil {
