@@ -21,6 +21,7 @@ const top = ".."
 var (
 	heading = regexp.MustCompile(`(?m)^#+ (.+)$`)
 	anchor  = regexp.MustCompile(`<a id="([^"]+)">`)
+	forward = regexp.MustCompile(`<a name="([^"]+)">`) // the former place of a section that has moved
 	fence   = regexp.MustCompile("(?ms)^ *```.*?^ *```")
 	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	named   = regexp.MustCompile(`\bdocs/[\w/-]+\.md(?:#[\w-]+)?`)
@@ -29,7 +30,7 @@ var (
 // anchors are the places of a page that a link can lead to, as GitHub makes them.
 func anchors(page string) map[string]bool {
 	found := map[string]bool{"": true}
-	for _, a := range anchor.FindAllStringSubmatch(page, -1) {
+	for _, a := range append(anchor.FindAllStringSubmatch(page, -1), forward.FindAllStringSubmatch(page, -1)...) {
 		found[a[1]] = true
 	}
 	for _, h := range heading.FindAllStringSubmatch(fence.ReplaceAllString(page, ""), -1) {
@@ -199,6 +200,28 @@ func TestTheStatusPageHasEveryReasonFromAToZ(t *testing.T) {
 		constants(t, "api/v1alpha1/*.go", `Reason\w+`), reasons.Words())
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(set(want))), slices.Sorted(maps.Keys(set(listed)))); diff != "" {
 		t.Errorf("conditions and reasons (-of the API, +on the page):\n%s", diff)
+	}
+}
+
+func TestStatusPage_SortsTheReasons(t *testing.T) {
+	t.Parallel()
+	_, reasonTables, _ := strings.Cut(pages(t)["docs/reference/status.md"], "\n### Problems\n")
+	tables := regexp.MustCompile("(?m)(?:^\\| `.*\n)+").FindAllString(reasonTables, -1)
+	if len(tables) < 3 {
+		t.Fatalf("only %d tables were found", len(tables))
+	}
+	for _, table := range tables {
+		previous := ""
+		for row := range strings.Lines(table) {
+			if strings.Contains(row, "| Condition:") {
+				continue
+			}
+			reason := strings.Split(row, "`")[1]
+			if strings.ToLower(reason) < strings.ToLower(previous) {
+				t.Errorf("%s belongs before %s", reason, previous)
+			}
+			previous = reason
+		}
 	}
 }
 

@@ -1,5 +1,5 @@
 # Scrapes the etcd members in the namespace that you apply this to, for OpenShift user workload monitoring. See
-# docs/operate/platforms.md.
+# docs/operate/platform-differences.md.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

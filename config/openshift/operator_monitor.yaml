@@ -1,6 +1,6 @@
 # Scrapes the operator for OpenShift user workload monitoring, which cannot read token files, so the token comes from a
 # Secret. OpenShift overwrites the namespace label, so the cluster's namespace is prefixed to its name, as in shop/demo.
-# See docs/operate/platforms.md.
+# See docs/operate/platform-differences.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -265,7 +265,6 @@ browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); 
 	go -C hack/tools/browser test -mod=mod -count=1 -v $(ARGS) .
 
 .PHONY: readme
-readme: #- Regenerate the README's screenshot and the evaluation page's status sample
-	go test ./internal/plugin/view -count=1 -run EvaluationPage -update
+readme: #- Regenerate the README's screenshot
 	$(MAKE) --no-print-directory browser ARGS=-run=Readme
 	cp bin/pictures/readme.png docs/images/ui.png

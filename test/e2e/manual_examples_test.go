@@ -32,6 +32,32 @@ func TestExamples_QuickStartAndMaintenance(t *testing.T) {
 	r.follow("operate/delete-and-resume.md", "Delete a cluster and keep its data")
 }
 
+// The reader has the quick start's cluster, with required zones, and an application in another namespace.
+func TestExamples_Connect(t *testing.T) {
+	t.Parallel()
+	r, web := newReader(t), newWorld(t)
+	r.edits = append(r.edits, "\n  # ", "\n  ", "web", web.namespace)
+	r.useNamespaceFor("storage")
+	r.follow("start.md", "Create a cluster")
+	manifest, err := os.ReadFile(filepath.Join(r.dir, "cluster.yaml"))
+	r.must(err)
+	r.manifest = string(manifest)
+	if got := r.kubectl("get", "pod/demo-0", "-o", "jsonpath={.spec.topologySpreadConstraints[*].minDomains}"); got != "3" {
+		t.Errorf("demo-0 requires %q zones, want 3", got)
+	}
+
+	r.follow("operate/connect.md", "Give access", "Connect with a certificate", "Try the access",
+		"Connect from your laptop", "Connect with a password", "Renewal")
+	r.follow("operate/users.md", "Limit an application to a prefix", "Enable authentication", "Revoke permissions")
+	r.follow("operate/expose.md", "Keep an old Service name")
+	r.follow("operate/http-clients.md", "A separate HTTP port")
+}
+
+// useNamespaceFor puts the test's namespace in place of the one that the pages give the cluster.
+func (r *reader) useNamespaceFor(name string) {
+	r.edits = append(r.edits, "Namespace: "+name, "Namespace: "+r.namespace, "--namespace="+name, "--namespace="+r.namespace)
+}
+
 func TestExamples_BackUpAndRestore(t *testing.T) {
 	t.Parallel()
 	r, store, s3, gcs := newReader(t), newWorld(t), s3Server(), googleServer(t)
@@ -52,7 +78,7 @@ func TestExamples_BackUpAndRestore(t *testing.T) {
 	r.shell(`kubectl quorate ctl demo -- put /checkout/last-order paid`)
 	written := c.fill()
 
-	r.follow("operate/backup.md", "Continuous backup", "On-demand backup", "On-demand backup from a manifest", "Encryption")
+	r.follow("operate/backup.md", "Continuous backup", "On-demand backup", "On-demand backup from a manifest")
 	r.follow("operate/storage-providers.md", "Google Cloud Storage")
 	r.edits = append(r.edits, `--time "10 minutes ago"`, "--backup before-upgrade") // the archive is younger than that
 	r.follow("operate/restore.md", "Restore into a new cluster")
@@ -80,7 +106,8 @@ func TestExamples_CertManager(t *testing.T) {
 	r.follow("operate/issuers.md", "cert-manager")
 }
 
-// reader pastes commands of the manual into a shell, in which kubectl uses the test's namespace.
+// reader pastes commands of the manual into a shell, with a kubeconfig of its own. The cluster is in the test's
+// namespace.
 type reader struct {
 	*world
 	// dir is the working directory, and also in the PATH.
@@ -106,10 +133,16 @@ func newReader(t *testing.T) *reader {
 	}
 }
 
-// follow pastes the sections of a page into one shell, and returns what it printed.
+// follow pastes the sections of a page into one shell, and returns what it printed. It begins with the page's switch
+// of the context, if there is one.
 func (r *reader) follow(page string, headings ...string) string {
 	r.t.Helper()
+	top, err := manual.Section(page, "")
+	r.must(err)
 	var steps []manual.Step
+	if !slices.Contains(headings, "") {
+		steps = manual.ContextSwitches(manual.Steps(r.edit(top)))
+	}
 	for _, heading := range headings {
 		section, err := manual.Section(page, heading)
 		r.must(err)
@@ -119,13 +152,29 @@ func (r *reader) follow(page string, headings ...string) string {
 		}
 		steps = append(steps, found...)
 	}
-	outputs := r.paste(steps)
+	outputs := r.pasteAsReader(page, steps)
 	for i, step := range steps {
 		if missing := step.Missing(outputs[i]); len(missing) > 0 {
 			r.t.Errorf("%s shows lines that %s did not print:\n%s", page, step.Command, strings.Join(missing, "\n"))
 		}
 	}
 	return strings.Join(outputs, "")
+}
+
+// pasteAsReader starts in a foreign namespace if the steps name any namespace, because their reader need not be in the
+// cluster's. The steps must then leave the foreign namespace empty.
+func (r *reader) pasteAsReader(page string, steps []manual.Step) []string {
+	r.t.Helper()
+	if !manual.NamesNamespace(steps) {
+		return r.paste(r.namespace, steps)
+	}
+	foreign := newWorld(r.t)
+	outputs := r.paste(foreign.namespace, steps)
+	kinds := "etcdclusters.quorate.dev,etcdarchives,etcdbackups.quorate.dev,etcdusers,pods,secrets,networkpolicies"
+	if created := strings.TrimSpace(foreign.kubectl("get", kinds, "-o", "name")); created != "" {
+		r.t.Errorf("%s created objects in the context's namespace:\n%s", page, created)
+	}
+	return outputs
 }
 
 func (r *reader) edit(section string) string {
@@ -152,13 +201,18 @@ func (r *reader) command(step manual.Step) string {
 	return "cat > cluster.yaml <<'EOF'\n" + r.manifest + "\nEOF"
 }
 
-// paste returns the output of each step.
-func (r *reader) paste(steps []manual.Step) []string {
+// paste starts with the context in a namespace, and returns the output of each step.
+func (r *reader) paste(namespace string, steps []manual.Step) []string {
 	r.t.Helper()
 	const endOfStep = "\x1e"
+	kubeconfig := filepath.Join(r.t.TempDir(), "kubeconfig") // a copy, so that a switch of the context affects no other test
 	script := []string{
 		"PATH=" + filepath.Dir(r.plugin()) + ":$PATH", r.setup, `eval "pasted_$(declare -f kubectl)"`,
-		`kubectl() { pasted_kubectl "$1" --namespace=` + r.namespace + ` "${@:2}"; }`,
+		fmt.Sprintf("kubectl config view --minify --flatten > %q", kubeconfig),
+		// bin/kube overrides KUBECONFIG, and a plugin's flags must follow its name.
+		fmt.Sprintf(`kubectl() { if [ "$1" = quorate ]; then pasted_kubectl quorate --kubeconfig=%[1]q "${@:2}"; `+
+			`else pasted_kubectl --kubeconfig=%[1]q "$@"; fi; }`, kubeconfig),
+		"kubectl config set-context --current --namespace=" + namespace + " >/dev/null",
 	}
 	for _, step := range steps {
 		script = append(script, r.command(step), "printf '"+endOfStep+"'")

@@ -29,7 +29,6 @@ func TestExamples_ObjectStorage(t *testing.T) {
 	c.ready()
 	s.administer("create-user", "--access=old", "--secret=oldsecret", "--role=admin")
 	r.shell(`kubectl quorate ctl demo -- put /checkout/last-order paid`)
-	r.follow("operate/connect.md", "Connect from your laptop")
 
 	r.required = map[string]string{"http://minio.minio.svc:9000": s.inside}
 	r.env = append(r.env, "AWS_ACCESS_KEY_ID=old", "AWS_SECRET_ACCESS_KEY=oldsecret",
@@ -194,7 +193,7 @@ func (r *reader) startSampleDirectory(s recipeStore) {
 // shell runs commands that are not in the manual, and returns what they printed.
 func (r *reader) shell(commands string) string {
 	r.t.Helper()
-	return r.paste([]manual.Step{{Command: commands}})[0]
+	return r.paste(r.namespace, []manual.Step{{Command: commands}})[0]
 }
 
 func (r *reader) save(file, content string) {

@@ -98,7 +98,8 @@ func TestProductionSample_ZoneOutageKeepsTheVolume(t *testing.T) {
 }
 
 func (r *reader) changeSettings() {
-	r.edits = append(r.edits, "Namespace: storage", "Namespace: "+r.namespace, "web", r.namespace)
+	r.useNamespaceFor("storage")
+	r.edits = append(r.edits, "web", r.namespace)
 	r.follow("operate/connect.md", "Give access", "Connect with a certificate", "Try the access",
 		"Connect with a password")
 	r.follow("operate/users.md", "Limit an application to a prefix")

@@ -22,6 +22,7 @@ var (
 	prompt    = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n`)
 	subtitle  = regexp.MustCompile(`(?m)^##+ `)
 	changing  = regexp.MustCompile(`\S*\d\S*(?: (?:[KMG]i)?B(?:/s)?\b| (?:ms|s|min|h|d)\b)?`)
+	namespace = regexp.MustCompile(`kubectl.* (?:-n |--namespace\b)|\bclusterNamespace:`)
 	separator = regexp.MustCompile(`[ \t]+`)
 )
 
@@ -67,6 +68,18 @@ func consoleSteps(block string) []Step {
 		steps = append(steps, Step{Command: command[1], Output: outputs[i+1]})
 	}
 	return steps
+}
+
+// ContextSwitches returns the steps that change the namespace of kubectl's context.
+func ContextSwitches(steps []Step) []Step {
+	return slices.DeleteFunc(slices.Clone(steps), func(s Step) bool {
+		return !strings.HasPrefix(s.Command, "kubectl config set-context ")
+	})
+}
+
+// NamesNamespace reports whether any step names a namespace, instead of relying on kubectl's context.
+func NamesNamespace(steps []Step) bool {
+	return slices.ContainsFunc(steps, func(s Step) bool { return namespace.MatchString(s.Command) })
 }
 
 // Commands returns the sh blocks of all pages, and the commands of their console blocks.

@@ -54,3 +54,19 @@ func TestGoBlocks_AreExcerptsOfTheExample(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesNamespace(t *testing.T) {
+	t.Parallel()
+	for command, want := range map[string]bool{
+		"kubectl apply -f cluster.yaml":                            false,
+		"kubectl get etcdusers --all-namespaces":                   false,
+		"head -n 1 keys":                                           false,
+		"kubectl wait etcduser/dns -n web":                         true,
+		"kubectl config set-context --current --namespace=storage": true,
+		"cat > dns.yaml <<'EOF'\n  clusterNamespace: storage\nEOF": true,
+	} {
+		if got := NamesNamespace([]Step{{Command: command}}); got != want {
+			t.Errorf("%s: got %t, want %t", command, got, want)
+		}
+	}
+}

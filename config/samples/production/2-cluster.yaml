@@ -15,7 +15,7 @@ spec:
     maxSize: 10Gi # volumes grow automatically, for a database of up to 4Gi
     reclaimPolicy: Retain
   etcd:
-    # HTTP clients such as Patroni use this port, once you enable the gateway: docs/operate/connect.md#the-json-gateway
+    # HTTP clients such as Patroni use this port, once you enable the gateway: docs/operate/http-clients.md#the-json-gateway
     httpPort: 2382 # faster, and members finish their requests before they stop
     autoCompaction: # remove this for a kube-apiserver that compacts; Kamaji's do not
       mode: Periodic

@@ -23,8 +23,9 @@ var (
 	row = regexp.MustCompile("(?m)^\\| `(\\w+)` \\| (.*) \\|$")
 	// follows is the link to the page that is shown below anyway.
 	follows = regexp.MustCompile(`\[Runbook\]\([^)]*\)`)
-	// anchors are names under which a place of a page is found, such as reasons and alerts.
-	anchors = regexp.MustCompile(`<a id="([^"]+)"></a>`)
+	// anchors are names under which a place of a page is found, such as reasons and alerts. An anchor with the
+	// attribute name, in place of id, marks the former place of a section that has moved.
+	anchors = regexp.MustCompile(`<a (?:id|name)="([^"]+)"></a>`)
 )
 
 // NewExplainCommand returns the explain command.

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"slices"
 	"strings"
 	"unicode"
 )
@@ -48,15 +47,16 @@ func (p manualPage) text() string {
 // line is the one with the anchor; empty when the part has none of that name.
 func (p manualPart) line(anchor string) string {
 	for line := range strings.Lines(p.text) {
-		if strings.Contains(line, `<a id="`+anchor+`">`) {
+		if strings.Contains(line, `<a id="`+anchor+`">`) || strings.Contains(line, `<a name="`+anchor+`">`) {
 			return line
 		}
 	}
 	return ""
 }
 
+// has reports whether the page explains the anchor's topic, and does not just point to another page.
 func (p manualPage) has(anchor string) bool {
-	return slices.ContainsFunc(p.parts, func(part manualPart) bool { return part.line(anchor) != "" })
+	return strings.Contains(p.text(), `<a id="`+anchor+`">`)
 }
 
 // at is what applies to a heading or an anchor: the row of a table, or the part. An anchor at the top of the page

@@ -14,7 +14,7 @@ var synonyms = map[string]string{
 	"rehearsal": "backup/continuous-backup", "rpo": "backup/continuous-backup", "pitr": "restore/choose-a-point-in-time",
 	"rollback": "restore/roll-back-a-running-cluster",
 	"replicas": "scale", "resize": "space/expand-volumes", "defrag": "space/defragmentation", "auth": "users",
-	"loadbalancer": "connect/connect-from-outside-kubernetes", "argocd": "gitops/argo-cd", "migrate": "move-in",
+	"loadbalancer": "expose/connect-from-outside-kubernetes", "argocd": "gitops/argo-cd", "migrate": "move-in",
 	"migration": "move-in", "grafana": "monitoring", "prometheus": "monitoring", "ssl": "tls", "quorum": "read-status",
 	"too many open files": "clients/too-many-open-connections",
 }

@@ -111,6 +111,9 @@ func TestExplainStillFindsMergedPages(t *testing.T) {
 		"archive-stores": "workload identity", "drill/clean-up": "delete etcdclusters.quorate.dev drill",
 		"disaster": "explain restore/", "drain": "kubectl drain",
 		"move": "StorageClass", "velero": "VolumeRebound",
+		"connect/the-json-gateway": "explain http-clients", "platforms/openshift": "explain platform-differences",
+		"certificates/notpermitted": "explain user-secrets", "NotPermitted": "add the namespace or prefix",
+		"NOSPACE": "Expand the volumes",
 	} {
 		text, err := explain(topic, 80)
 		if err != nil || !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
