@@ -101,6 +101,7 @@ func (c operatorClient) Create(_ context.Context, obj client.Object, opts ...cli
 		if err := c.world.admit(obj); err != nil {
 			return err
 		}
+		c.world.kube.noteVisibleRoom(obj)
 		return c.world.store.create(obj)
 	})
 }

@@ -51,7 +51,7 @@ func requestMutants() []mutant {
 			themes: "admission",
 			focus:  "Pods are refused|reconciles several",
 			edits: []mutation{{
-				"internal/operator/act/act.go", "	if err := e.dryRunPod(ctx, tried, step); err != nil {", "	if err := e.dryRunPod(ctx, tried, step); err != nil && !MUTANT {",
+				"internal/operator/act/act.go", "	if err := e.dryRunPod(ctx, pod, step); err != nil {", "	if err := e.dryRunPod(ctx, pod, step); err != nil && !MUTANT {",
 			}},
 		},
 	}

@@ -71,6 +71,8 @@ var (
 		"have added one, check its limits. To replace the member without room, run %s")
 	AllowOrReplace = action("Bring its node back, or change the quota or policy that refuses the request. To replace " +
 		"the member anyway, run %s")
+	AddNodeBeforeReplacing = action("Bring its node back, or add a node for a new member. Do not replace it before " +
+		"that, because the new member could preempt a voter too")
 	MakeRoomOrShrink = action("Bring its node back, or add a node or a PersistentVolume for a new member. Or replace " +
 		"each member that is down, so that the other %d tolerate one more failure. But if those then lose their quorum, " +
 		"the replaced members cannot restore it. For this member, run %s")

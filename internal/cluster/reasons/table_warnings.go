@@ -61,6 +61,12 @@ var (
 		Reason:  "NoPeerAddresses",
 		Message: "members have no stable peer addresses, so joins and restarts may wait for the DNS cache: %s",
 	})
+	PriorityClassHeld = notice(Cause{
+		Reason: "PriorityClassHeld",
+		Message: "new Pods keep the voters' PriorityClass, because no node has room for them next to the voters. With the " +
+			"spec's class, the scheduler could preempt a voter",
+		Action: action("Add a node with room for one more member. The operator then applies the spec's class"),
+	})
 	EndpointsMissing = notice(Cause{
 		Reason: "EndpointsMissing",
 		Action: action("If clients need those names, make room for one more member: the operator then moves the " +

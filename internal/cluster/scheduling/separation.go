@@ -2,7 +2,6 @@ package scheduling
 
 import (
 	"maps"
-	"math"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,8 +26,7 @@ func (nodes Nodes) keepsDistance(r Request, rule corev1.TopologySpreadConstraint
 	}
 	return func(n Node) bool {
 		domain, labeled := n.Labels[rule.TopologyKey]
-		antiAffinity := minDomains == math.MaxInt32
-		return (labeled || antiAffinity) && inDomain[domain]+1-fewest <= rule.MaxSkew
+		return (labeled || member.IsAntiAffinity(rule)) && inDomain[domain]+1-fewest <= rule.MaxSkew
 	}
 }
 

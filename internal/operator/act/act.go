@@ -72,9 +72,11 @@ func (e *Executor) confirmAndExecute(ctx context.Context, c *state.Cluster, step
 // permit has Kubernetes try, without a write, the Pod that the step will need. Then it confirms the step on the live
 // state and returns that. The confirmation comes last, right before the step.
 func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
-	tried := successor(c, step)
-	if err := e.dryRunPod(ctx, tried, step); err != nil {
-		return nil, err
+	tried := successors(c, step)
+	for _, pod := range tried {
+		if err := e.dryRunPod(ctx, pod, step); err != nil {
+			return nil, err
+		}
 	}
 	if err := e.dryRunImage(ctx, c, step); err != nil {
 		return nil, err
@@ -83,7 +85,7 @@ func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step
 	if err != nil {
 		return nil, err
 	}
-	if !equality.Semantic.DeepEqual(successor(live, step), tried) {
+	if !equality.Semantic.DeepEqual(successors(live, step), tried) {
 		return nil, fmt.Errorf("%q: the replacement Pod would now be different: %w", step, errChanged)
 	}
 	return live, nil
@@ -127,6 +129,7 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Ste
 func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
 	mem := e.memoryOf(c)
 	c.KeptInServices, c.PlaceholderRefusal = mem.keptInServices, mem.placeholderRefusal
+	c.PlaceholderWouldPreempt = mem.placeholderRefusal != "" && mem.placeholderWouldPreempt
 	d := plan.Next(c)
 	if !d.HasEnsure(steps.CreatePlaceholder{}) {
 		mem.placeholderRefusal = ""

@@ -19,8 +19,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// successor is the Pod that will replace the one that the step deletes; nil when the step restarts no member.
-func successor(c *state.Cluster, step steps.Step) *corev1.Pod {
+// successors are the Pods that Kubernetes must accept to replace the one that the step deletes; none when the step
+// restarts no member.
+func successors(c *state.Cluster, step steps.Step) []*corev1.Pod {
 	s, deletes := step.(steps.DeletePod)
 	if !deletes {
 		return nil
@@ -29,16 +30,25 @@ func successor(c *state.Cluster, step steps.Step) *corev1.Pod {
 	if !restarts {
 		return nil
 	}
-	return launchedPod(c.Object, l)
+	pods := []*corev1.Pod{launchedPod(c.Object, l)}
+	if l.Start.HeldClass != nil {
+		pods = append(pods, podWithOwnClass(c.Object, l))
+	}
+	return pods
+}
+
+// podWithOwnClass is the Pod of the launch with its template's PriorityClass. Kubernetes must accept that Pod before a
+// member starts with another voter's class, because the member then proves its template. A mistyped class would
+// otherwise become part of the template that every restart falls back on.
+func podWithOwnClass(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
+	l.Start.HeldClass = nil
+	return launchedPod(c, l)
 }
 
 // dryRunPod checks whether the API server would accept the Pod. Invariant: a running member is not stopped for
 // a Pod that Kubernetes is known to reject. An answer that is not about the Pod blocks nothing: an exceeded quota still
 // counts the running one. If there is no answer, the step fails, because the Pod may have been rejected a moment ago.
 func (e *Executor) dryRunPod(ctx context.Context, pod *corev1.Pod, step steps.Step) error {
-	if pod == nil {
-		return nil
-	}
 	return judge(e.Client.Create(ctx, pod.DeepCopy(), client.DryRunAll), pod, step)
 }
 

@@ -123,6 +123,12 @@ func webhookDown(err error) bool {
 func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, err error) {
 	ctx, cancel := answered(ctx)
 	defer cancel()
+	if l.Start.HeldClass != nil {
+		pod := podWithOwnClass(w.cluster, l)
+		if err := w.Create(ctx, pod, client.DryRunAll); refusesPod(err) {
+			return false, fmt.Errorf("create %s: %w", describe(pod), err)
+		}
+	}
 	switch {
 	case l.Volume == "":
 	case l.First:

@@ -22,6 +22,8 @@ type clusterMemory struct {
 	keptInServices types.UID
 	// placeholderRefusal is state.Cluster.PlaceholderRefusal, for as long as a placeholder is missing.
 	placeholderRefusal string
+	// placeholderWouldPreempt is state.Cluster.PlaceholderWouldPreempt, if there is a refusal.
+	placeholderWouldPreempt bool
 }
 
 // Reconciler returns what keeps the cluster's objects as desired.

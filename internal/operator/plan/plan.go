@@ -182,6 +182,7 @@ var rules = []entry{
 	// What the user should know.
 	check(placement.CheckCrowdedByDrain),
 	check(placement.CheckDoNotDisrupt),
+	check(placement.CheckHeldPriorityClass),
 	check(space.CheckStorageLimit),
 	hint(repair.CheckRequestedMember),
 	hint(placement.CheckSpread),

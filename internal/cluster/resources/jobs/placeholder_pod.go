@@ -44,6 +44,9 @@ func PlaceholderPod(observed *state.Cluster, r state.PlaceholderRequest) *corev1
 	if err != nil {
 		panic(err) // API types can always be encoded
 	}
+	if r.Preempts && r.HasRoom { // so that a placeholder which got a voter's class is recreated
+		spec = append(spec, "room"...)
+	}
 	metadata.SetAnnotation(pod, metadata.AnnotationPlaceholderSpec, metadata.ShortHash(string(spec)))
 	return pod
 }

@@ -35,6 +35,11 @@ func SeparatesZones(rule corev1.TopologySpreadConstraint) bool {
 	return rule.TopologyKey != corev1.LabelHostname
 }
 
+// IsAntiAffinity reports whether a rule that Separation has returned stands for a required anti-affinity term.
+func IsAntiAffinity(rule corev1.TopologySpreadConstraint) bool {
+	return rule.MinDomains != nil && *rule.MinDomains == math.MaxInt32
+}
+
 // separation returns those rules of a member's Pod. They share their selectors with it.
 func separation(pod *corev1.Pod) []corev1.TopologySpreadConstraint {
 	rules := slices.Clone(pod.Spec.TopologySpreadConstraints)

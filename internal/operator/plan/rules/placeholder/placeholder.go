@@ -69,10 +69,12 @@ func forReplacements(w *planner.Planner) (wanted []choices) {
 		// Invariant: it evicts applications only when the new member would, and that follows at once.
 		preempts := health.AwaitsOnlyProof(c, m) && c.ReplacementDryRun.Passes()
 		spec := state.PlaceholderRequest{Member: m.Name, Leaving: state.Names(leaving), Preempts: preempts}
+		spec.HasRoom = len(leaving) == 1 && member.HasRoomWithoutPreemption(c, state.Replacement)
 		var list choices
 		if member.Unproven(c) && !c.RoomOnlyForSpec {
 			proven := spec
 			proven.Template = c.Latch.Template
+			proven.HasRoom = len(leaving) == 1 && member.HasRoomWithoutPreemption(member.AsProven(c), state.Replacement)
 			list = append(list, proven)
 		}
 		wanted = append(wanted, append(list, spec))

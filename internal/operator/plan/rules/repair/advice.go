@@ -42,6 +42,8 @@ func keptAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	request, rest := remedy.RequestReplacement(c, m), c.VoterCount()-len(kept)
 	_, asks := health.PlaceholderDue(c, m)
 	switch placeholder := c.PlaceholderOf(m.Name); {
+	case asks && placeholder == nil && c.PlaceholderWouldPreempt && c.NoRoom: // and so would a requested replacement
+		return reasons.AddNodeBeforeReplacing
 	case c.ReplacementDryRun.Refuses(), asks && placeholder == nil && c.PlaceholderRefusal != "":
 		return reasons.AllowOrReplace.With(request)
 	case c.Etcd.Serving && quorum.Majority(rest) < quorum.Majority(c.VoterCount()) && rest >= 3:

@@ -22,7 +22,7 @@ func requestDryRun(w *planner.Planner, m state.Member) {
 		return
 	}
 	l := launch.Prepare(c, state.Member{Name: m.Name, Slot: m.Slot, ID: m.ID, Learner: true})
-	l.Start.Template = ""
+	l.Start.Template, l.Start.HeldClass = "", nil // a replacement that has room keeps its template's class
 	launches := []steps.Launch{l}
 	if member.Unproven(c) {
 		l.Start.Template = c.Latch.Template

@@ -1,0 +1,21 @@
+package state
+
+// Replacement stands for the successor of a voter that lacks its node, in the place of a member's name.
+const Replacement = "the replacement"
+
+// LowestVoter returns the Pod with the lowest priority among the voters that hold a node, leaving out the named member.
+// It is nil if there is none.
+func (c *Cluster) LowestVoter(except string) *Pod {
+	var lowest *Pod
+	for _, m := range c.Voters() {
+		if m.Name != except && m.HoldsNode() && (lowest == nil || m.Pod.Priority < lowest.Priority) {
+			lowest = m.Pod
+		}
+	}
+	return lowest
+}
+
+// HoldsNode reports whether the member's Pod is scheduled, and is neither terminating nor finished.
+func (m Member) HoldsNode() bool {
+	return m.Pod != nil && m.Pod.Node != "" && !m.Pod.Terminating && !m.Pod.Finished
+}

@@ -1,0 +1,24 @@
+package placement
+
+import (
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// CheckHeldPriorityClass names the members that do not get the spec's PriorityClass for lack of room, or whose
+// placeholders do not.
+func CheckHeldPriorityClass(c *state.Cluster, report planner.Reporter) {
+	if c.RoomWithoutPreemption == nil {
+		return
+	}
+	for _, m := range c.Members {
+		ownPod := (m.Pod == nil || m.Pod.ClassHeld) && member.HeldClass(member.ClusterFor(c, m.Name), m.Name) != nil
+		p := c.PlaceholderOf(m.Name)
+		forRollout := p != nil && !c.HoldsRoom(p) && m.Health == state.Healthy && member.MayOutrank(c, state.Replacement)
+		if ownPod || forRollout {
+			report(reasons.PriorityClassHeld.Problem().Of(m.Name))
+		}
+	}
+}
