@@ -1,6 +1,7 @@
 package jobs_test
 
 import (
+	"reflect"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -72,6 +73,21 @@ func TestPlaceholderPod_CountsInsteadOfItsMember(t *testing.T) {
 		if counted := selects(pod.Spec.TopologySpreadConstraints[0].LabelSelector, row.other); counted != row.counted || repels != row.repels {
 			t.Errorf("%s: counted %t and repelled %t, want %t and %t", name, counted, repels, row.counted, row.repels)
 		}
+	}
+}
+
+// The API server adds each of matchLabelKeys to the term's selector, and refuses a key that the selector already has
+// (pkg/apis/core/validation, validateMatchLabelKeysAndMismatchLabelKeys).
+func TestPlaceholderPod_MatchLabelKeys(t *testing.T) {
+	pod := placeholderWith(t, "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: host, "+
+		"labelSelector: {matchLabels: {app.kubernetes.io/name: etcd}}, matchLabelKeys: [quorate.dev/cluster]}]}}", nil)
+	want := []corev1.PodAffinityTerm{{TopologyKey: "host", LabelSelector: &metav1.LabelSelector{
+		MatchExpressions: []metav1.LabelSelectorRequirement{
+			{Key: "quorate.dev/member", Operator: "In", Values: []string{"demo-0", "demo-1-placeholder", "demo-2"}},
+		},
+	}}}
+	if got := pod.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution; !reflect.DeepEqual(got, want) {
+		t.Errorf("the terms are %v, want only %v", got, want)
 	}
 }
 

@@ -22,12 +22,7 @@ func PlacePlaceholder(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, counted []st
 	}}
 	pod.Affinity = affinity(others, user.Affinity, state.Start{})
 	anti := &pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
-	for _, term := range slices.Clone(*anti) {
-		if appliesToMembers(term, c.Namespace) && selects(term.LabelSelector, own) {
-			*anti = append(*anti, corev1.PodAffinityTerm{TopologyKey: term.TopologyKey, LabelSelector: others})
-			exemptCluster(term, c.Name)
-		}
-	}
+	*anti = placeholderTerms(*anti, c, others)
 	keepsDomains := nodes != nil && len(user.NodeSelector)+len(RequiredTerms(user.Affinity)) == 0
 	for _, rule := range spreadConstraints(c.Name, user.TopologySpreadConstraints) {
 		if selects(rule.LabelSelector, own) {
@@ -48,19 +43,35 @@ func PlacePlaceholder(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, counted []st
 	}
 }
 
-// exemptCluster leaves a term about members to the Pods of other clusters and applications that it also selects. With
-// matchLabelKeys, which a placeholder cannot answer as a member does, it is taken to select none.
-func exemptCluster(term corev1.PodAffinityTerm, cluster string) {
-	s := term.LabelSelector
+// placeholderTerms splits each anti-affinity term about members in two: one term for the counted Pods, and one for the
+// Pods of other clusters and applications. A term with matchLabelKeys gets only the first. A placeholder lacks the
+// members' values for those keys, and Kubernetes refuses a key that is in the selector too.
+func placeholderTerms(
+	terms []corev1.PodAffinityTerm, c *v1alpha1.EtcdCluster, counted *metav1.LabelSelector,
+) []corev1.PodAffinityTerm {
+	own := PodMetadata(c, state.Incarnation{}).Labels
+	var forOthers, forCounted []corev1.PodAffinityTerm
+	for _, term := range terms {
+		if !appliesToMembers(term, c.Namespace) || !selects(term.LabelSelector, own) {
+			forOthers = append(forOthers, term)
+			continue
+		}
+		forCounted = append(forCounted, corev1.PodAffinityTerm{TopologyKey: term.TopologyKey, LabelSelector: counted})
+		if len(term.MatchLabelKeys) == 0 {
+			exemptCluster(term.LabelSelector, c.Name)
+			forOthers = append(forOthers, term)
+		}
+	}
+	return append(forOthers, forCounted...)
+}
+
+// exemptCluster keeps a selector from matching the cluster's Pods, and any helper Pod.
+func exemptCluster(s *metav1.LabelSelector, cluster string) {
 	s.MatchExpressions = append(s.MatchExpressions,
 		metav1.LabelSelectorRequirement{Key: metadata.LabelHelper, Operator: metav1.LabelSelectorOpDoesNotExist},
 		metav1.LabelSelectorRequirement{
 			Key: metadata.LabelCluster, Operator: metav1.LabelSelectorOpNotIn, Values: []string{cluster},
 		})
-	if len(term.MatchLabelKeys) > 0 {
-		s.MatchExpressions = append(s.MatchExpressions,
-			metav1.LabelSelectorRequirement{Key: metadata.LabelHelper, Operator: metav1.LabelSelectorOpExists})
-	}
 }
 
 // intersect selects the nodes that match both. Terms are alternatives, so each is combined with each.
