@@ -14,10 +14,17 @@ import (
 
 // LastWarning returns the latest warning event of an object. An event only adds detail to a message, so an error gives
 // an empty result.
+//
+// FailedScheduling yields to any other warning, which a Pod gets once it has a node. The times do not show that order,
+// because only the scheduler's have fractions of a second.
 func (r Reader) LastWarning(ctx context.Context, namespace string, object types.UID) string {
 	events := r.warnings(ctx, namespace, object)
 	if len(events) == 0 {
 		return ""
+	}
+	isScheduling := func(e eventsv1.Event) bool { return e.Reason == "FailedScheduling" }
+	if others := slices.DeleteFunc(slices.Clone(events), isScheduling); len(others) > 0 {
+		events = others
 	}
 	last := slices.MaxFunc(events, func(a, b eventsv1.Event) int { return lastSeen(a).Compare(lastSeen(b)) })
 	return last.Reason + ": " + last.Note
