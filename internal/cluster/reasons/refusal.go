@@ -14,12 +14,14 @@ type refusal struct {
 	cause *Cause
 }
 
+var exceededQuota = regexp.MustCompile(`exceeded quota: ([^,]+), requested: (.+), used: (.+), limited: (.+)`)
+
 // refusals are tried in order. The capture groups become the detail of the message.
 var refusals = []refusal{
 	// apiserver pkg/admission/plugin/resourcequota/controller.go
 	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (\S*(?:persistentvolumeclaims|requests\.storage)=.+), ` +
 		`used: (.+), limited: (.+)`), VolumeQuotaExceeded},
-	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (.+), used: (.+), limited: (.+)`), QuotaExceeded},
+	{exceededQuota, QuotaExceeded},
 	{regexp.MustCompile(`failed quota: ([^:]+): must specify (.+)`), QuotaNeedsResources},
 	{regexp.MustCompile(`failed quota: (.+)`), QuotaExceeded},
 	// plugin/pkg/admission/limitranger/admission.go
@@ -53,6 +55,16 @@ func OfError(err error) Problem {
 		}
 	}
 	return Failed.With(oneLine(message)).Do(invalidValueAdvice(err))
+}
+
+// DescribeExceededQuota names the ResourceQuota that has refused a request, and its limit; empty for any other error.
+// It leaves out the usage, which changes with every other object in the namespace.
+func DescribeExceededQuota(err error) string {
+	found := exceededQuota.FindStringSubmatch(err.Error())
+	if found == nil {
+		return ""
+	}
+	return QuotaExceeded.With(found[1] + " is exceeded (limit: " + found[4] + ")").Message
 }
 
 func ofRefusal(cause *Cause, found []string) Problem {

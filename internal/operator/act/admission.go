@@ -1,6 +1,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
@@ -54,16 +55,18 @@ func (e *Executor) dryRunLaunch(ctx context.Context, c *state.Cluster, l steps.L
 		case answer == dryrun.OverQuota && isPod && quota == ignorePodQuota:
 		default:
 			unanswered := answer == dryrun.Unavailable || answer == dryrun.Unknown
-			return &state.DryRun{Refusal: state.StripVarying(describeRefusal(err)), Unanswered: unanswered}
+			return &state.DryRun{Refusal: describeRefusal(err), Unanswered: unanswered}
 		}
 	}
 	return &state.DryRun{}
 }
 
-// describeRefusal uses the words of the status for a known cause, and otherwise those of the API server.
+// describeRefusal uses the words of the status for a known cause, and otherwise those of the API server. The text is
+// never empty, is the same for each attempt, and is short enough for a wait to quote all of it.
 func describeRefusal(err error) string {
-	if p := reasons.OfError(err); p.Cause != reasons.Failed {
-		return p.Message
+	known := reasons.DescribeExceededQuota(err)
+	if p := reasons.OfError(err); known == "" && p.Cause != reasons.Failed {
+		known = p.Message
 	}
-	return answerOf(err)
+	return state.Truncate(state.StripVarying(cmp.Or(known, answerOf(err), "no reason is given")), state.MaxMessage)
 }

@@ -34,7 +34,7 @@ func requestDryRun(w *planner.Planner, m state.Member) {
 // describeShortage is a sentence about what keeps the member's replacement from starting; empty if no request says so.
 func describeShortage(c *state.Cluster, m state.Member) string {
 	if c.ReplacementDryRun.Refuses() {
-		return "The dry run of a new member failed: " + nodes.QuoteAnswer(c.ReplacementDryRun.Refusal)
+		return "The dry run of a new member failed: " + c.ReplacementDryRun.Refusal
 	}
 	if _, asks := health.PlaceholderDue(c, m); asks {
 		return nodes.DescribePlaceholder(c, m)
