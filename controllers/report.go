@@ -94,7 +94,8 @@ func (r *EtcdClusterReconciler) reportReplacedCertificate(obj *v1alpha1.EtcdClus
 
 // surroundings are the problems that come from other people's objects, which no rule acts on.
 func (r *EtcdClusterReconciler) surroundings(ctx context.Context, c *state.Cluster) reasons.Problems {
-	found := slices.Concat(otherBudgets(ctx, r.Client, c), r.Executor.Reconciler(c).Notices())
+	found := slices.Concat(otherBudgets(ctx, r.Client, c), r.Executor.Reconciler(c).Notices(),
+		r.Executor.RefusedAnnotations(c))
 	if why := r.Executor.WhyNoPeerAddresses(c); why != "" {
 		found = append(found, reasons.NoPeerAddresses.With(why))
 	}

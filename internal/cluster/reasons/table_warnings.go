@@ -67,6 +67,11 @@ var (
 			"spec's class, the scheduler could preempt a voter",
 		Action: action("Add a node with room for one more member. The operator then applies the spec's class"),
 	})
+	DoNotDisruptRefused = notice(Cause{
+		Reason:  "DoNotDisruptRefused",
+		Message: "the operator cannot change karpenter.sh/do-not-disrupt, which keeps Karpenter from evicting Pod %s",
+		Action:  action("If you run Karpenter, exempt the operator's ServiceAccount from that policy"),
+	})
 	EndpointsMissing = notice(Cause{
 		Reason: "EndpointsMissing",
 		Action: action("If clients need those names, make room for one more member: the operator then moves the " +

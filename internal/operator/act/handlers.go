@@ -81,7 +81,7 @@ var handlers = []handler{
 	on[steps.ApplyEndpointSlices](applyEndpointSlices),
 	on[steps.ApplyDisruptionBudget](applyPDB),
 	on[steps.ApplyNetworkPolicy](applyNetworkPolicy),
-	on[steps.ApplyMetadata](applyMetadata),
+	onExecutor[steps.ApplyMetadata]((*Executor).applyMetadata),
 	on[steps.ApplyOwners](applyOwners),
 
 	// Certificates.

@@ -16,6 +16,8 @@ type clusterMemory struct {
 	certificates  certificateRequests
 	reconciler    owned.Reconciler
 	addresses     failedAddresses
+	// refusedAnnotations has the Pods whose do-not-disrupt cannot be changed.
+	refusedAnnotations map[types.UID]refusedAnnotation
 	// services is how the last reconcile of the required Services ended.
 	services error
 	// keptInServices is state.Cluster.KeptInServices.
@@ -33,7 +35,7 @@ func (e *Executor) memoryOf(c *state.Cluster) *clusterMemory {
 	key := client.ObjectKeyFromObject(c.Object).String()
 	mem := e.clusters.Of(key)
 	if mem == nil {
-		mem = &clusterMemory{}
+		mem = &clusterMemory{refusedAnnotations: map[types.UID]refusedAnnotation{}}
 		e.clusters.Keep(key, mem)
 	}
 	return mem

@@ -21,8 +21,8 @@ import (
 
 // applyMetadata updates spec.InheritedMetadata on volumes, Secrets and ConfigMaps, reverts changes to the metadata of
 // the members' Pods, and updates the annotations for autoscalers. A failure does not block the others.
-func applyMetadata(ctx context.Context, w *writer, c *state.Cluster, _ steps.ApplyMetadata) error {
-	want := func(seen client.Object) client.Object { return withMetadata(c, seen) }
+func (e *Executor) applyMetadata(ctx context.Context, c *state.Cluster, _ steps.ApplyMetadata) error {
+	w := e.writer(c)
 	var errs []error
 	for _, list := range []client.ObjectList{
 		&corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.SecretList{}, &corev1.PodList{},
@@ -37,12 +37,21 @@ func applyMetadata(ctx context.Context, w *writer, c *state.Cluster, _ steps.App
 		errs = append(errs, err)
 		for _, item := range items {
 			if obj, is := item.(client.Object); is && lacksMetadata(c, obj) {
-				_, err := w.reconciler.Change(obj, want, w.store(ctx))
-				errs = append(errs, err)
+				errs = append(errs, e.changeMetadata(ctx, c, obj))
 			}
 		}
 	}
 	return errors.Join(errs...)
+}
+
+func (e *Executor) changeMetadata(ctx context.Context, c *state.Cluster, obj client.Object) error {
+	want := func(seen client.Object) client.Object { return withMetadata(c, seen) }
+	if member.ChangesDoNotDisrupt(obj.GetAnnotations(), want(obj).GetAnnotations()) {
+		return e.changeDoNotDisrupt(ctx, c, obj)
+	}
+	w := e.writer(c)
+	_, err := w.reconciler.Change(obj, want, w.store(ctx))
+	return err
 }
 
 // lacksMetadata reports whether the object is the cluster's, and not as withMetadata makes it. Secrets of cert-manager

@@ -1,8 +1,13 @@
 package act
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
@@ -44,6 +49,27 @@ func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
 			t.Errorf("after %v the Secret has the labels %v", labels, s.Labels)
 		}
 		rests()
+	}
+}
+
+func TestApplyMetadata_RefusedDoNotDisruptHidesNoFailure(t *testing.T) {
+	w := memberWorld(t)
+	c := w.observe()
+	c.Object.Spec.Replicas = new(int32(1))
+	c.Members[0].Volume.PV = &state.PV{Hosts: []string{"node-0"}}
+	w.api.Before = func(_ context.Context, _ client.WithWatch, _ string, obj client.Object) error {
+		if obj.GetAnnotations()[member.AnnotationDoNotDisrupt] != "" || obj.GetLabels()["team"] != "" {
+			return forbidden("")
+		}
+		return nil
+	}
+	if err := w.do(c, steps.ApplyMetadata{}); err != nil || len(w.operator.RefusedAnnotations(c)) != 1 {
+		t.Fatalf("got %v and the notices %v, want only a notice", err, w.operator.RefusedAnnotations(c))
+	}
+	c.Object.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: map[string]string{"team": "a"}}
+	err := w.do(c, steps.ApplyMetadata{})
+	if _, excused := errors.AsType[*RefusedError](err); excused || !apierrors.IsForbidden(err) {
+		t.Errorf("got %v, want the refusal of the inherited label as a failure", err)
 	}
 }
 

@@ -14,11 +14,11 @@ import (
 // notKeepingNode is the value of metadata.AnnotationKeepsNode while the operator has not set AnnotationDoNotDisrupt.
 const notKeepingNode = "false"
 
-// initDoNotDisrupt sets the annotations of a new Pod, which has the user's already.
+// initDoNotDisrupt gives a new ephemeral Pod its record. AnnotationDoNotDisrupt follows in an update, so that a policy
+// that refuses the annotation does not refuse the Pod.
 func initDoNotDisrupt(annotations map[string]string, c *v1alpha1.EtcdCluster) {
 	if c.Spec.Storage.Ephemeral != nil {
 		annotations[metadata.AnnotationKeepsNode] = notKeepingNode
-		updateDoNotDisrupt(annotations, nil, c, false)
 	}
 }
 
@@ -43,6 +43,23 @@ func KeepNode(annotations, user map[string]string, keep bool) {
 		annotations[metadata.AnnotationKeepsNode] = notKeepingNode
 		if value == metadata.True && !given {
 			delete(annotations, AnnotationDoNotDisrupt)
+		}
+	}
+}
+
+// ChangesDoNotDisrupt reports whether an update sets or removes the operator's own AnnotationDoNotDisrupt.
+func ChangesDoNotDisrupt(before, after map[string]string) bool {
+	isOwn := before[metadata.AnnotationKeepsNode] == metadata.True || after[metadata.AnnotationKeepsNode] == metadata.True
+	return isOwn && before[AnnotationDoNotDisrupt] != after[AnnotationDoNotDisrupt]
+}
+
+// CopyDoNotDisrupt copies AnnotationDoNotDisrupt and its record, or their absence. A record without the annotation
+// would claim the annotation that an administrator sets later.
+func CopyDoNotDisrupt(to, from map[string]string) {
+	for _, key := range []string{AnnotationDoNotDisrupt, metadata.AnnotationKeepsNode} {
+		delete(to, key)
+		if value, has := from[key]; has {
+			to[key] = value
 		}
 	}
 }

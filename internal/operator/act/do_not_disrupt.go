@@ -1,0 +1,67 @@
+package act
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/dryrun"
+)
+
+// Platforms reserve karpenter.sh/do-not-disrupt, because the annotation holds up their node upgrades. No one has asked
+// the operator to set it, so a refusal is a notice and no failure.
+
+// annotationRetry is how soon a refused annotation is tried again. No event signals a changed policy.
+const annotationRetry = 5 * time.Minute
+
+// refusedAnnotation is the API server's refusal to change do-not-disrupt on one Pod.
+type refusedAnnotation struct {
+	notice reasons.Problem
+	// retry is when the change is tried again, and needed is the time of the last reconcile that wanted the change.
+	retry, needed time.Time
+}
+
+// RefusedAnnotations returns a notice for each Pod whose do-not-disrupt this reconcile could not change. Call it after
+// the ensures, because it forgets the refusals that they no longer met.
+func (e *Executor) RefusedAnnotations(c *state.Cluster) (notices reasons.Problems) {
+	refused := e.memoryOf(c).refusedAnnotations
+	maps.DeleteFunc(refused, func(_ types.UID, r refusedAnnotation) bool { return !r.needed.Equal(c.Now) })
+	for _, uid := range slices.Sorted(maps.Keys(refused)) {
+		notices = append(notices, refused[uid].notice)
+	}
+	return notices
+}
+
+// changeDoNotDisrupt writes the metadata of a Pod whose do-not-disrupt must change. If that is refused, or was a short
+// while ago, it writes the other labels and annotations alone. Their refusal is still a failure.
+func (e *Executor) changeDoNotDisrupt(ctx context.Context, c *state.Cluster, pod client.Object) error {
+	w, refused := e.writer(c), e.memoryOf(c).refusedAnnotations
+	all := func(seen client.Object) client.Object { return withMetadata(c, seen) }
+	others := func(seen client.Object) client.Object {
+		wanted := all(seen)
+		member.CopyDoNotDisrupt(wanted.GetAnnotations(), seen.GetAnnotations())
+		return wanted
+	}
+	refusal := refused[pod.GetUID()]
+	if !c.Now.Before(refusal.retry) {
+		_, err := w.reconciler.Change(pod, all, w.store(ctx))
+		if dryrun.Classify(err) != dryrun.Refused {
+			return err
+		}
+		refusal.notice = reasons.DoNotDisruptRefused.With(pod.GetName() + ": " + describeRefusal(err))
+		refusal.retry = c.Now.Add(annotationRetry)
+	}
+	if _, err := w.reconciler.Change(pod, others, w.store(ctx)); err != nil {
+		return err
+	}
+	refusal.needed = c.Now
+	refused[pod.GetUID()] = refusal
+	return nil
+}
