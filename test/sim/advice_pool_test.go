@@ -65,8 +65,8 @@ func TestAdvice_ReplacementIsRefused(t *testing.T) {
 		cause func(*nodePool)
 		named string
 	}{
-		"a quota refuses the placeholder": {requireNodes, inTurn(limitPods, zoneIsDeleted), "limited: pods=3"},
-		"a quota refuses the PVC":         {defaultPlacement, inTurn(limitPVCs, nodeHangs), "limit: persistentvolumeclaims=3"},
+		"a quota refuses the placeholder": {requireNodes, inTurn(limitPods, zoneIsDeleted), "pods=3 of ResourceQuota team"},
+		"a quota refuses the PVC":         {defaultPlacement, inTurn(limitPVCs, nodeHangs), "persistentvolumeclaims=3 of ResourceQuota team"},
 		"a policy refuses the Pod":        {defaultPlacement, inTurn(forbidMembers, nodeHangs), "no such Pods here"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -140,7 +140,7 @@ func TestAdvice_AttemptGetsNoNode(t *testing.T) {
 	if len(p.servingPods()) != 3 {
 		t.Errorf("the voter has not returned:\n%s", describeStatus(p.cluster()))
 	}
-	p.shows("limited: pods=3")
+	p.shows("pods=3 of ResourceQuota team")
 	p.kube.startAutoscaler(atMinimum)
 	p.follow(advice.Follows(t, reasons.AddNodeToSeparate), p.clearObstacles)
 }

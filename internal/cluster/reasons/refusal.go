@@ -58,13 +58,14 @@ func OfError(err error) Problem {
 }
 
 // DescribeExceededQuota names the ResourceQuota that has refused a request, and its limit; empty for any other error.
-// It leaves out the usage, which changes with every other object in the namespace.
+// The name comes last, because Shorten keeps the end of a message. The usage is left out, because it changes with
+// every other object in the namespace.
 func DescribeExceededQuota(err error) string {
 	found := exceededQuota.FindStringSubmatch(err.Error())
 	if found == nil {
 		return ""
 	}
-	return QuotaExceeded.With(found[1] + " is exceeded (limit: " + found[4] + ")").Message
+	return "the limit " + found[4] + " of ResourceQuota " + found[1] + " is exceeded"
 }
 
 func ofRefusal(cause *Cause, found []string) Problem {
