@@ -34,6 +34,14 @@ type voterHistory struct {
 	downSince, noPodSince time.Time
 }
 
+// isPreempted reports whether the scheduler is deleting the voter's Pod to make room for another Pod.
+func (h *voterHistory) isPreempted() bool {
+	return h.pod != nil && h.pod.DeletionTimestamp != nil &&
+		slices.ContainsFunc(h.pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.DisruptionTarget && c.Reason == corev1.PodReasonPreemptionByScheduler
+		})
+}
+
 // noteVoters updates the histories.
 func (r reading) noteVoters(informed bool) {
 	histories := r.claims.voters
@@ -65,7 +73,7 @@ func (r reading) since(began time.Time, holds bool) time.Time {
 	return cmp.Or(began, r.now)
 }
 
-// againstCalm: no voter has been down for longer than a restart may take.
+// againstCalm: no voter is being preempted, or has been down for longer than a restart may take.
 func (r reading) againstCalm() string {
 	if r.reason(v1alpha1.ConditionDegraded) != v1alpha1.ReasonAllMembersHealthy {
 		return ""
@@ -77,6 +85,8 @@ func (r reading) againstCalm() string {
 			limit = firstStartTime
 		}
 		switch {
+		case h.isPreempted():
+			return fmt.Sprintf("the scheduler has preempted voter %x", id)
 		case longer(h.noPodSince, stageTime):
 			return fmt.Sprintf("voter %x has had no Pod for %s", id, r.now.Sub(h.noPodSince))
 		case longer(h.downSince, limit) && !r.occupied[string(ptr.Deref(h.pod, corev1.Pod{}).UID)]:
@@ -130,7 +140,7 @@ func (r reading) hasFault(id uint64, h *voterHistory) bool {
 	if h.pod == nil {
 		return ptr.Deref(r.c.Spec.Paused, false) || !r.keepsVolume(id)
 	}
-	if h.pod.Spec.NodeName == "" && r.now.After(h.pod.CreationTimestamp.Time) {
+	if h.isPreempted() || (h.pod.Spec.NodeName == "" && r.now.After(h.pod.CreationTimestamp.Time)) {
 		return true
 	}
 	node, c := h.pod.Spec.NodeName, r.kube.containers[h.pod.UID]

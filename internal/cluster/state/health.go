@@ -43,6 +43,8 @@ func (c *Cluster) judgeHealth(m *Member, committed uint64) (Health, string) {
 		return Unhealthy, "has no Pod"
 	case m.Pod.Terminating && m.Retiring():
 		return Unhealthy, "is being removed"
+	case m.Pod.Preempted:
+		return Unhealthy, "was preempted by the scheduler for a Pod with a higher priority"
 	case m.Pod.Terminating:
 		return Unhealthy, "is stopping"
 	case !p.Answered:

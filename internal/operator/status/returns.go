@@ -23,6 +23,8 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 	p, node := m.Pod, m.NodeName()
 	n, known := c.Nodes[node]
 	switch {
+	case p != nil && p.Preempted:
+		return false // a graceful stop, but one that no one has planned, and that no PodDisruptionBudget prevents
 	case p == nil && !m.NoPodSince.IsZero() && c.Now.Sub(m.NoPodSince) >= returnTime:
 		return false // Kubernetes refuses its Pod or its PVC, or the operator does not get to create them
 	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:
