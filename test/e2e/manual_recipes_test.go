@@ -30,10 +30,10 @@ func TestExamples_ObjectStorage(t *testing.T) {
 	s.administer("create-user", "--access=old", "--secret=oldsecret", "--role=admin")
 	r.shell(`kubectl quorate ctl demo -- put /checkout/last-order paid`)
 
-	r.required = map[string]string{"http://minio.minio.svc:9000": s.inside}
+	r.required = map[string]string{"region: eu-central-1": "endpoint: " + s.inside} // the edit for MinIO
 	r.env = append(r.env, "AWS_ACCESS_KEY_ID=old", "AWS_SECRET_ACCESS_KEY=oldsecret",
 		"NEW_KEY_ID=test", "NEW_SECRET_KEY=testsecret")
-	r.follow("operate/storage-providers.md", "Back up to MinIO")
+	r.follow("operate/backup.md", "Continuous backup")
 
 	r.required = nil
 	r.edits = append(r.edits, "shop/demo", r.namespace+"/demo",
