@@ -43,6 +43,7 @@ export GOFLAGS := $(GO_FLAGS) $(filter-out $(GO_FLAGS),$(GOFLAGS))
 LINK_FLAGS := -ldflags "-s -w -X main.version=$(VERSION) -X main.revision=$(REVISION)"
 GO_BUILD := go build $(LINK_FLAGS)
 COMPILE := hack/make/compile.sh
+APT_INSTALL := hack/make/apt-install.sh
 # Downloads the dependencies of some modules in the background. The build reports any that are still missing.
 prefetch = { for module in $(1); do go -C $$module mod download; done >/dev/null 2>&1 & };
 

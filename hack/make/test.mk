@@ -134,14 +134,13 @@ e2e-default: $(S3_SERVER) kube-policies deploy
 # Clients of etcd's JSON gateway, from Debian.
 .PHONY: gateway-clients
 gateway-clients:
-	command -v patroni >/dev/null && test -d /usr/lib/python3/dist-packages/etcd3gw || { apt-get update -qq && \
-		DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-install-recommends patroni postgresql python3-etcd3gw; }
+	command -v patroni >/dev/null && test -d /usr/lib/python3/dist-packages/etcd3gw || \
+		$(APT_INSTALL) patroni postgresql python3-etcd3gw
 
 # The manual deletes a backup folder with it.
 .PHONY: aws-client
 aws-client:
-	command -v aws >/dev/null || { apt-get update -qq && \
-		DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-install-recommends awscli; }
+	command -v aws >/dev/null || $(APT_INSTALL) awscli
 
 .PHONY: e2e-flux
 e2e-flux: kube-policies deploy #- Test waiting, pruning and deletion protection with Flux's own libraries
@@ -260,8 +259,7 @@ e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-policies deploy #- R
 
 .PHONY: browser
 browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); screenshots go to bin/pictures
-	command -v chromium >/dev/null || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq \
-		--no-install-recommends chromium fonts-inter fonts-noto-core fonts-ipafont-gothic; }
+	command -v chromium >/dev/null || $(APT_INSTALL) chromium fonts-inter fonts-noto-core fonts-ipafont-gothic
 	go -C hack/tools/browser test -mod=mod -count=1 -v $(ARGS) .
 
 .PHONY: readme

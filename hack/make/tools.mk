@@ -86,7 +86,7 @@ $(GCS_SERVER):
 
 # Installs the npm packages that hack/tools/$(1) pins, for version $(2).
 define npm_tool
-	command -v npm >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends nodejs npm
+	command -v npm >/dev/null || $(APT_INSTALL) nodejs npm
 	mkdir -p $(QUORATE_CACHE)/tools/$(1)-$(2)
 	cp hack/tools/$(1)/*.json $(QUORATE_CACHE)/tools/$(1)-$(2)
 	npm ci --prefix $(QUORATE_CACHE)/tools/$(1)-$(2) --omit=dev --ignore-scripts --no-audit --no-fund

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Usage: [SUITE=bookworm] unpack.sh DIR PACKAGE...
-# Unpacks Debian packages into DIR. Nothing is installed and no service is started, so it does not need root.
+# Unpacks Debian packages into DIR. Nothing is installed and no service is started, so it needs neither root nor
+# any of the machine's apt locks.
 # SUITE takes them from another Debian release on this machine's mirror.
 set -euo pipefail
 

@@ -67,6 +67,9 @@ progress() {
 	while sleep 1; do
 		now=$(sed -n 's/^== //p' "$log" | tail -n 1)
 		if [[ $(tail -n 1 "$log") == *"waiting for another"* ]]; then now="waiting for another bin/kube command"; fi
+		if [[ $(grep "apt's lock" "$log" | tail -n 1) == *waiting* ]]; then
+			now="$now; waiting for another process to release apt's lock"
+		fi
 		if [ -t 1 ]; then
 			printf '\r\033[K%d:%02d %s' $((SECONDS / 60)) $((SECONDS % 60)) "$now"
 		elif [ "$SECONDS" -ge "${next:=30}" ]; then

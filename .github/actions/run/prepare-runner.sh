@@ -17,8 +17,7 @@ curl --fail --silent --show-error --location --retry 3 --output /usr/share/keyri
 	https://download.docker.com/linux/ubuntu/gpg
 echo "deb [signed-by=/usr/share/keyrings/docker.asc] https://download.docker.com/linux/ubuntu noble stable" \
 	>/etc/apt/sources.list.d/docker.list
-apt-get update -qq
-DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --allow-downgrades containerd.io=1.7.29-1~ubuntu.24.04~noble
+"$(dirname "$0")/../../../hack/make/apt-install.sh" --allow-downgrades containerd.io=1.7.29-1~ubuntu.24.04~noble
 systemctl stop docker.socket docker.service containerd.service
 # Podman's runc would come before the one in containerd's package.
 rm -f /usr/local/bin/runc

@@ -53,12 +53,13 @@ func (b *Builder) Build(ctx context.Context) (Artifacts, error) {
 		return Artifacts{}, err
 	}
 	defer release()
-	var work background
-	packages := work.start(func() error { return debian.Install(ctx, b.Report) })
 	var artifacts Artifacts
-	err = b.programs(ctx, &artifacts, wanted{coreDNS(), &artifacts.CoreDNSDir}, wanted{pause(), &artifacts.PauseDir},
-		wanted{provisioner(), &artifacts.ProvisionerDir})
-	if err := errors.Join(err, packages()); err != nil {
+	err = withBackground(ctx, func(ctx context.Context, work *background) error {
+		work.start(func() error { return debian.Install(ctx, b.Hack, b.Report) })
+		return b.programs(ctx, work, &artifacts, wanted{coreDNS(), &artifacts.CoreDNSDir},
+			wanted{pause(), &artifacts.PauseDir}, wanted{provisioner(), &artifacts.ProvisionerDir})
+	})
+	if err != nil {
 		return artifacts, err
 	}
 	artifacts.EtcdImages = map[string]string{}
@@ -82,7 +83,9 @@ func (b *Builder) Servers(ctx context.Context) (Artifacts, error) {
 	}
 	defer release()
 	var artifacts Artifacts
-	err = b.programs(ctx, &artifacts)
+	err = withBackground(ctx, func(ctx context.Context, work *background) error {
+		return b.programs(ctx, work, &artifacts)
+	})
 	return artifacts, err
 }
 
@@ -93,12 +96,8 @@ type wanted struct {
 }
 
 // programs gets etcd, other sets and Kubernetes. While one set compiles, the next one is downloaded.
-func (b *Builder) programs(ctx context.Context, artifacts *Artifacts, others ...wanted) error {
-	var work background
-	defer work.running.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	finishKubernetes, err := b.startKubernetes(ctx, &work)
+func (b *Builder) programs(ctx context.Context, work *background, artifacts *Artifacts, others ...wanted) error {
+	finishKubernetes, err := b.startKubernetes(ctx, work)
 	if err != nil {
 		return err
 	}
@@ -170,7 +169,7 @@ func (b *Builder) KubeRouter(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer release()
-	if err := debian.Install(ctx, b.Report, "ipset"); err != nil {
+	if err := debian.Install(ctx, b.Hack, b.Report, "ipset"); err != nil {
 		return "", err
 	}
 	dir, err := b.compile(ctx, kubeRouter())

@@ -91,7 +91,7 @@ func (c *Cluster) create(
 ) error {
 	if len(c.Leftovers(ctx)) > 0 {
 		// The search also reports something if a program that it runs is missing.
-		if err := debian.Install(ctx, c.Report); err != nil {
+		if err := debian.Install(ctx, builder.Hack, c.Report); err != nil {
 			return err
 		}
 	}

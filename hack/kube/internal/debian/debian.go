@@ -3,7 +3,6 @@ package debian
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -29,8 +28,8 @@ func requirements() []requirement {
 }
 
 // Install installs the packages of those programs that are missing; it does nothing when none is. Each of the extra
-// programs is in a package of its name.
-func Install(ctx context.Context, report *progress.Reporter, extra ...string) error {
+// programs is in a package of its name. The argument hack is the directory "hack" of the checkout.
+func Install(ctx context.Context, hack string, report *progress.Reporter, extra ...string) error {
 	wanted := requirements()
 	for _, program := range extra {
 		wanted = append(wanted, requirement{program, program})
@@ -46,42 +45,12 @@ func Install(ctx context.Context, report *progress.Reporter, extra ...string) er
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("packages are missing: run this as root, or apt-get install %s", list)
 	}
-	return report.Step("install packages "+list, func() error { return install(ctx, missing) })
-}
-
-func install(ctx context.Context, packages []string) error {
-	restore, err := preventServices()
-	if err != nil {
-		return err
-	}
-	argv := append([]string{
-		"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "--yes", "--no-install-recommends",
-	}, packages...)
-	installErr := command.Run(ctx, argv...)
-	if installErr != nil {
-		// The package lists may be old or absent.
-		if updateErr := command.Run(ctx, "apt-get", "update"); updateErr != nil {
-			return errors.Join(installErr, updateErr, restore())
-		}
-		installErr = command.Run(ctx, argv...)
-	}
-	if installErr == nil && slices.Contains(packages, "containerd") {
+	apt := installer{script: filepath.Join(hack, "make", "apt-install.sh"), policy: "/usr/sbin/policy-rc.d", report: report}
+	err := report.Step("install packages "+list, func() error { return apt.install(ctx, missing) })
+	if err == nil && slices.Contains(missing, "containerd") {
 		disableService(ctx, "containerd")
 	}
-	return errors.Join(installErr, restore())
-}
-
-// preventServices keeps packages from starting their services while they are installed: the cluster runs its own
-// containerds, and the machine's is none of ours. The file is Debian's interface for that.
-func preventServices() (restore func() error, err error) {
-	const policy = "/usr/sbin/policy-rc.d"
-	if _, err := os.Stat(policy); err == nil {
-		return func() error { return nil }, nil
-	}
-	if err := os.WriteFile(policy, []byte("#!/bin/sh\nexit 101\n"), 0o755); err != nil {
-		return nil, fmt.Errorf("keep packages from starting services: %w", err)
-	}
-	return func() error { return os.Remove(policy) }, nil
+	return err
 }
 
 // disableService also keeps it from being started by the next boot. Without systemd there is nothing to do.
