@@ -4,12 +4,15 @@ package e2e
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -48,8 +51,7 @@ func TestJourney_UpgradeOneMinorAtATime(t *testing.T) {
 	w.continues()
 
 	before, start = c.incarnations(), time.Now()
-	c.edit(version(releases.Etcd37))
-	c.runs(releases.Etcd37)
+	c.changeVersion(releases.Etcd37, v1alpha1.ReasonUpgrading)
 	t.Logf("3.6 to 3.7 took %s", time.Since(start).Round(100*time.Millisecond))
 	c.remade(before, false, true)
 	c.staysAsItIs()
@@ -57,18 +59,47 @@ func TestJourney_UpgradeOneMinorAtATime(t *testing.T) {
 	c.sameMembers(ids)
 
 	before, start = c.incarnations(), time.Now()
-	c.edit(version("3.6.16"))
-	c.runs("3.6.16")
+	c.changeVersion("3.6.16", v1alpha1.ReasonDowngrading)
 	t.Logf("3.7 down to 3.6.16 took %s", time.Since(start).Round(100*time.Millisecond))
 	c.remade(before, false, true)
 
 	before, start = c.incarnations(), time.Now()
-	c.edit(version(releases.Etcd36))
-	c.runs(releases.Etcd36)
+	c.changeVersion(releases.Etcd36, v1alpha1.ReasonRollingOut)
 	t.Logf("a patch upgrade took %s", time.Since(start).Round(100*time.Millisecond))
 	c.remade(before, false, true)
 	c.rolled(stops, 4)
 	c.sameMembers(ids)
 	w.nothingLost()
 	w.gapAtMost(tolerable)
+}
+
+// changeVersion edits spec.version, waits for the change, and checks that Ready had no other reason meanwhile. A watch
+// sees every status, including those that last only until the kubelet reacts.
+func (c *cluster) changeVersion(v, reason string) {
+	c.t.Helper()
+	ctx, cancel := context.WithCancel(c.ctx)
+	defer cancel()
+	watcher, err := client.NewWithWatch(c.Config, client.Options{Scheme: c.Client.Scheme()})
+	c.must(err)
+	events, err := watcher.Watch(ctx, &v1alpha1.EtcdClusterList{}, client.InNamespace(c.namespace))
+	c.must(err)
+	outcome := make(chan []string, 1)
+	go func() { outcome <- reasonsOfReady(events) }()
+	c.edit(version(v))
+	c.runs(v)
+	cancel()
+	if seen := <-outcome; !slices.Equal(seen, []string{reason}) {
+		c.t.Errorf("during the change to %s, Ready said %v, want only %s", v, seen, reason)
+	}
+}
+
+// reasonsOfReady lists why the cluster was not Ready, without repeats, until the watch ends.
+func reasonsOfReady(events watch.Interface) (seen []string) {
+	for event := range events.ResultChan() {
+		obj, ok := event.Object.(*v1alpha1.EtcdCluster)
+		if ok && meta.IsStatusConditionFalse(obj.Status.Conditions, v1alpha1.ConditionReady) {
+			seen = append(seen, meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionReady).Reason)
+		}
+	}
+	return slices.Compact(seen)
 }

@@ -289,7 +289,9 @@ func (k *kube) report(pod *corev1.Pod, c *container) {
 	if pod.Status.StartTime == nil {
 		pod.Status.StartTime = ptr.To(metav1.NewTime(k.world.now))
 	}
-	pod.Status.ObservedGeneration = pod.Generation
+	if !k.patched(pod) { // a kubelet reports the generation of a new image only when it acts on that image
+		pod.Status.ObservedGeneration = pod.Generation
+	}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{cs}
 	setReady(pod, isReady, k.world.now)
 	k.reportResize(pod, c)

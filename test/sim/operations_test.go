@@ -47,6 +47,14 @@ func TestOperations_HaveOneReason(t *testing.T) {
 			replicas: 3, spec: []specEdit{release("3.6.16")}, begin: func(w *advised) { w.edit(release("3.7.3")) },
 			want: "Upgrading",
 		},
+		"a patch upgrade": {
+			replicas: 3, spec: []specEdit{release("3.6.16")}, begin: func(w *advised) { w.edit(release("3.6.18")) },
+			want: "RollingOut",
+		},
+		"a downgrade": {
+			replicas: 3, spec: []specEdit{release("3.7.3")}, begin: func(w *advised) { w.edit(release("3.6.16")) },
+			want: "Downgrading",
+		},
 		"a relocation": {replicas: 3, want: "MovingMember", begin: func(w *advised) {
 			w.annotate(v1alpha1.AnnotationReplaceMember, w.memberID("demo-1"))
 		}},

@@ -96,7 +96,7 @@ func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
 			p.Resize.Infeasible = cond.Reason == corev1.PodReasonInfeasible
 			p.Resize.Harmless = cond.Reason == corev1.PodReasonDeferred && !lowersLimit(pod, container)
 		case corev1.PodResizeInProgress:
-			if cond.Reason == "" && neverEnds(container) && seen(pod, container) {
+			if cond.Reason == "" && neverEnds(container) && seen(pod, container, p) {
 				continue
 			}
 			message := currentUsage.ReplaceAllString(cond.Message, "usage")
@@ -107,7 +107,7 @@ func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
 		}
 	}
 	// A deletion counts as a generation, too.
-	if p.Resize.Pending == "" && p.Running && pod.DeletionTimestamp == nil && !seen(pod, container) {
+	if p.Resize.Pending == "" && p.Running && pod.DeletionTimestamp == nil && !seen(pod, container, p) {
 		p.Resize.Pending = "the kubelet has not started the resize yet"
 	}
 }
@@ -138,9 +138,11 @@ func lowersLimit(pod *corev1.Pod, container *corev1.Container) bool {
 const pageSize = 64 << 10
 
 // seen reports whether the kubelet has seen the Pod's spec as it is, and given the container the memory. Cpu is left
-// out: what a kubelet reports of it is rounded.
-func seen(pod *corev1.Pod, container *corev1.Container) bool {
-	if observed := pod.Status.ObservedGeneration; observed > 0 && observed < pod.Generation {
+// out: what a kubelet reports of it is rounded. A new image also raises the Pod's generation, so the generation says
+// nothing about a resize while the old image runs.
+func seen(pod *corev1.Pod, container *corev1.Container, p *state.Pod) bool {
+	runsOldImage := p.PatchedContainer != "" && p.PatchedContainer == p.ContainerID
+	if observed := pod.Status.ObservedGeneration; observed > 0 && observed < pod.Generation && !runsOldImage {
 		return false
 	}
 	status := etcdStatus(pod)

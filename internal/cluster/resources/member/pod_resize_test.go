@@ -205,3 +205,28 @@ func TestChangeResources_LimitAloneChangesRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestResize_NewImageIsNoResize(t *testing.T) {
+	for name, tc := range map[string]struct {
+		patched, givenMemory string
+		pending              bool
+	}{
+		"the old image still runs":           {patched: "containerd://1", givenMemory: "1Gi"},
+		"the memory has changed too":         {patched: "containerd://1", givenMemory: "512Mi", pending: true},
+		"a change of CPU alone":              {givenMemory: "1Gi", pending: true},
+		"a change of CPU after an image too": {patched: "containerd://0", givenMemory: "1Gi", pending: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pod := runningPod(spectest.Cluster(amounts(list("1", "1Gi"), nil)))
+			pod.Generation, pod.Status.ObservedGeneration = 2, 1
+			pod.Status.ContainerStatuses[0].Resources = &corev1.ResourceRequirements{Requests: list("1", tc.givenMemory)}
+			if tc.patched != "" {
+				pod.Annotations[metadata.AnnotationPatchedContainer] = tc.patched + " etcd:former"
+			}
+			got, err := ParsePod("demo", pod)
+			if err != nil || (got.Resize.Pending != "") != tc.pending {
+				t.Errorf("the pending resize is %q, want one: %t (%v)", got.Resize.Pending, tc.pending, err)
+			}
+		})
+	}
+}
