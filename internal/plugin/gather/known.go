@@ -34,7 +34,7 @@ type Scope struct {
 
 // Known reads everything that the user is allowed to. It fails only if the clusters themselves cannot be read.
 func (s *Reader) Known(ctx context.Context, scope Scope) (view.Known, error) {
-	r := reading{source: s, scope: scope, known: view.Known{}}
+	r := reading{source: s, scope: scope, known: view.Known{Namespace: scope.Namespace}}
 	var err error
 	if r.known.Clusters, err = s.clusters(ctx, scope); err != nil {
 		return r.known, err

@@ -88,6 +88,8 @@ type Cluster struct {
 	// DownSince is when the outage began, if the operator reports one. Its cause may be older.
 	DownSince *time.Time `json:"downSince,omitempty"`
 
+	// Connection is nil while the cluster does not serve. Scripts read status.endpoints instead.
+	Connection *Connection `json:"-"`
 	// Origin says where the first data came from.
 	Origin string `json:"origin,omitempty"`
 	// Notes are reminders of settings that are easy to forget, such as spec.paused.
@@ -188,7 +190,7 @@ func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Rejected = ongoing(k.Rejections, k.Time)
 	c.discountArchivers(k)
 	c.setBusy()
-	c.Summary = c.whoServes(obj)
+	c.Summary, c.Connection = c.whoServes(obj), connectionOf(obj, c.State)
 	if c.State == TakingOver {
 		// Members that are not meant to run yet are not unhealthy.
 		c.Members = slices.DeleteFunc(c.Members, func(m Member) bool { return m.Node == "" })

@@ -167,7 +167,7 @@ func (c *Cluster) setAction(obj *v1alpha1.EtcdCluster, conditions map[string]met
 	case action.Status == metav1.ConditionTrue:
 		c.callFor(obj.Status.Waits, action)
 	}
-	if !c.Act && c.Advice == nothingToDo && c.State == Degraded {
+	if !c.Act && c.Advice == nothingToDo && (c.State == Degraded || c.MayFail()) {
 		c.Advice = notYet
 	}
 	if !c.Act && c.State == Paused {

@@ -70,7 +70,10 @@ type Member struct {
 // Standing is the member's health as displayed. A slow member counts for the quorum, but is not called healthy.
 func (m Member) Standing() string {
 	text := string(m.Health)
-	if m.onlySlow() {
+	switch {
+	case m.Joining():
+		text = "Joining"
+	case m.onlySlow():
 		text = "Slow"
 	}
 	if m.Avoided {
@@ -78,6 +81,9 @@ func (m Member) Standing() string {
 	}
 	return text
 }
+
+// Joining reports whether the member is a learner that has not caught up yet. Its message says what it waits for.
+func (m Member) Joining() bool { return m.Role == RoleLearner && m.Health == v1alpha1.HealthUnhealthy }
 
 func (m Member) onlySlow() bool { return m.Slow && m.Health == v1alpha1.HealthHealthy }
 

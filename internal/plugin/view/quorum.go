@@ -70,7 +70,7 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 		return "no member has started yet"
 	case c.State == Unknown:
 		return fmt.Sprintf("the operator can reach %d of %d members", q.Healthy, q.Voters)
-	case q.Healthy < q.Required && c.State == Degraded: // etcd has just answered a read
+	case c.MayFail():
 		return fmt.Sprintf("%s, quorum needs %d: clients' requests may fail", count, q.Required)
 	case q.Healthy < q.Required:
 		return fmt.Sprintf("%s, quorum needs %d: clients cannot write", count, q.Required)
@@ -94,6 +94,10 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 		return fmt.Sprintf("all %d healthy, can tolerate %d down", q.Voters, q.Tolerance)
 	}
 }
+
+// MayFail reports whether too few voters are healthy, although etcd has just answered the operator's read. Without the
+// operator, there is no such read, and the state is Down.
+func (c Cluster) MayFail() bool { return c.State.Serves() && c.Quorum.Healthy < c.Quorum.Required }
 
 // headcount says how many voters count for the quorum, and how many of those are slow.
 func (c *Cluster) headcount() string {

@@ -32,6 +32,10 @@ func (c Cluster) Text(now time.Time, width int) string {
 		b.WriteString("\n")
 		c.writeMembers(&b, now, width)
 	}
+	if c.Connection != nil {
+		b.WriteString("\n")
+		fold(&b, "connect   ", c.Connection.String(), now, width)
+	}
 	if len(c.OldVolumes) > 0 {
 		fold(&b, "old PVCs  ", strings.Join(c.OldVolumes, " "), now, width)
 	}
@@ -118,7 +122,7 @@ func (a Archive) failing() bool { return !a.OK && !a.Starting }
 
 func (c Cluster) writeMembers(b *strings.Builder, now time.Time, width int) {
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "MEMBER\tROLE\tHEALTH\tNODE\tZONE\tDB\tRAFT LAG\tCERT EXPIRY\tUPTIME")
+	fmt.Fprintln(table, "MEMBER\tROLE\tHEALTH\tNODE\tZONE\tDB\tRAFT LAG\tCERT EXPIRY\tUPTIME\tVERSION")
 	for _, m := range c.Members {
 		row := m.row(now)
 		if c.State == Hibernated && m.Started == nil {
@@ -153,6 +157,7 @@ func (m Member) row(now time.Time) []string {
 	}
 	return []string{
 		m.Name, string(m.Role), m.Standing(), node, cmp.Or(m.Zone, "-"), db, behind, certificate, up,
+		cmp.Or(m.Version, unknown),
 	}
 }
 
@@ -198,6 +203,9 @@ func writeMissing(b *strings.Builder, missing []Gap, now time.Time, width int) {
 func (o Overview) Text(width int) string {
 	var b strings.Builder
 	b.WriteString(o.Summary + "\n")
+	if len(o.Clusters) == 0 && o.namespace != "" {
+		b.WriteString("To search all namespaces: kubectl quorate status -A\n")
+	}
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	if len(o.Clusters) > 0 {
 		b.WriteString("\n")

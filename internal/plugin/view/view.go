@@ -17,10 +17,12 @@ import (
 // Known is the input of a view. Anything but the clusters may be missing; Unread then lists what and why.
 type Known struct {
 	// Time is the current time, preferably from the API server. Times are shown in its location.
-	Time     time.Time
-	Clusters []v1alpha1.EtcdCluster
-	Archives []v1alpha1.EtcdArchive
-	Users    []v1alpha1.EtcdUser
+	Time time.Time
+	// Namespace is where the clusters were read from; empty for all namespaces.
+	Namespace string
+	Clusters  []v1alpha1.EtcdCluster
+	Archives  []v1alpha1.EtcdArchive
+	Users     []v1alpha1.EtcdUser
 	// Pods and PVCs may include objects of other clusters, or of none.
 	Pods   []corev1.Pod
 	PVCs   []corev1.PersistentVolumeClaim
@@ -83,11 +85,13 @@ type Overview struct {
 	Summary  string    `json:"summary"`
 	Clusters []Cluster `json:"clusters"`
 	Missing  []Gap     `json:"missing,omitempty"`
+
+	namespace string
 }
 
 // Build builds the view of all clusters.
 func Build(k Known) Overview {
-	o := Overview{Time: k.Time, Clusters: []Cluster{}, Missing: k.Unread}
+	o := Overview{Time: k.Time, Clusters: []Cluster{}, Missing: k.Unread, namespace: k.Namespace}
 	for i := range k.Clusters {
 		o.Clusters = append(o.Clusters, viewOf(k, &k.Clusters[i]))
 	}
@@ -96,6 +100,9 @@ func Build(k Known) Overview {
 			strings.Compare(a.Name, b.Name))
 	})
 	o.Summary = summary(o.Clusters)
+	if len(o.Clusters) == 0 && k.Namespace != "" {
+		o.Summary = "No etcd clusters found in namespace " + k.Namespace + "."
+	}
 	return o
 }
 

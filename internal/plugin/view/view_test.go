@@ -52,6 +52,32 @@ func TestTextOfAllClusters(t *testing.T) {
 	compare(t, "all-clusters", o.Text(120))
 }
 
+func TestTextOfNoCluster(t *testing.T) {
+	for namespace, want := range map[string]string{
+		"":     "No etcd clusters found.\n",
+		"shop": "No etcd clusters found in namespace shop.\nTo search all namespaces: kubectl quorate status -A\n",
+	} {
+		if got := view.Build(view.Known{Namespace: namespace}).Text(0); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestSummary_WithoutOperatorIgnoresStaleAvailable(t *testing.T) {
+	k := viewtest.In("operator-gone")
+	k.Pods[1].Status.Conditions[0].Status = "False"
+	if c := view.Build(*k).Clusters[0]; !strings.HasSuffix(c.Summary, "clients cannot write") || c.Health() != 2 {
+		t.Errorf("got %q and health %d, want an outage", c.Summary, c.Health())
+	}
+}
+
+func TestMember_JoiningIsOnlyDisplayed(t *testing.T) {
+	m := view.Build(*viewtest.In("joining")).Clusters[0].Members[3]
+	if m.Standing() != "Joining" || m.Health != "Unhealthy" || m.Role != view.RoleLearner || m.Message == "" {
+		t.Errorf("%s is displayed for %+v, want Joining for an unhealthy learner with its message", m.Standing(), m)
+	}
+}
+
 func compare(t *testing.T, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name+".txt")

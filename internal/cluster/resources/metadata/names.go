@@ -145,8 +145,11 @@ func ClientURLWith(c *v1alpha1.EtcdCluster, slot int, tls bool) string {
 }
 
 // ClientServiceURL returns the URL of the client Service, which routes to any voter.
-func ClientServiceURL(c *v1alpha1.EtcdCluster) string {
-	return fmt.Sprintf("%s%s.%s.svc:%d", Scheme(c), ClientServiceName(c.Name), c.Namespace, ClientPort)
+func ClientServiceURL(c *v1alpha1.EtcdCluster) string { return ClientServiceURLWith(c, WantsTLS(c)) }
+
+// ClientServiceURLWith is ClientServiceURL with or without TLS, regardless of the spec.
+func ClientServiceURLWith(c *v1alpha1.EtcdCluster, tls bool) string {
+	return fmt.Sprintf("%s%s.%s.svc:%d", SchemeWith(tls), ClientServiceName(c.Name), c.Namespace, ClientPort)
 }
 
 // AnyMember stands for a member's name in a URL.

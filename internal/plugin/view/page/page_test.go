@@ -20,8 +20,8 @@ var update = flag.Bool("update", false, "rewrite the golden files instead of com
 
 // snapshots are the scenes that together use every element and class. Package view compares the text of all scenes.
 var snapshots = []string{
-	"archived", "hibernated", "image-not-found", "node-away", "operator-gone", "out-of-memory", "paused", "quorum-lost",
-	"rolled-back", "scaling-down", "slow-member", "starting", "users",
+	"archived", "hibernated", "image-not-found", "joining", "node-away", "operator-gone", "out-of-memory", "paused",
+	"quorum-lost", "rolled-back", "scaling-down", "slow-member", "starting", "two-pods-deleted", "users",
 }
 
 func TestPageOfACluster(t *testing.T) {

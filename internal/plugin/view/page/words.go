@@ -54,6 +54,8 @@ func (p Page) clusterAnswer() string {
 		return "The operator cannot reach the members"
 	case !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
 		return "Not serving clients"
+	case c.MayFail():
+		return "Requests may fail"
 	case c.State == view.Degraded:
 		return "Degraded, but serving clients"
 	case c.ArchiveWaits():
@@ -108,7 +110,8 @@ func (p Page) Tone() string {
 	switch {
 	case p.Act(), is(view.Down), is(view.Unknown):
 		return " act"
-	case is(view.Degraded), slices.ContainsFunc(shown, view.Cluster.ArchiveWaits):
+	case is(view.Degraded), slices.ContainsFunc(shown, view.Cluster.MayFail),
+		slices.ContainsFunc(shown, view.Cluster.ArchiveWaits):
 		return " warn"
 	default:
 		return ""

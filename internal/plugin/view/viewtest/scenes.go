@@ -51,7 +51,23 @@ var Scenes = map[string]Scene{
 		}}
 		happened(k, 4*time.Minute, "Warning", "MemberUnhealthy", "Degraded is True: demo-1 "+silent)
 	}},
-	"upgrading": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
+	"joining": {State: view.Working, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		const lagging = "is lagging behind the other members"
+		k.Pods = append(k.Pods, pod("demo-3", "node-a"))
+		c.Status.Members = append(c.Status.Members, v1alpha1.MemberStatus{
+			Name: "demo-3", Role: v1alpha1.RoleLearner, Health: v1alpha1.HealthUnhealthy, Message: new(lagging),
+		})
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonScalingUp, "learner demo-3 "+lagging)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonScalingUp, "learner demo-3 "+lagging)
+	}},
+	"two-pods-deleted": {State: view.Waiting, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		fail(k, "is stopping", 1, 2)
+		set(c, v1alpha1.ConditionDegraded, "False", v1alpha1.ReasonAllMembersHealthy, "")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy,
+			"too few voters are healthy for a change: demo-1 is stopping (demo-2 too)")
+	}},
+	"upgrading": {State: view.Working, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		c.Status.Version, c.Status.Members[2].Version, k.Answers[2].Version = new("3.6.14"), new("3.6.14"), "3.6.14"
 		message := "demo-2 will be restarted because etcd 3.6.18 replaces 3.6.14"
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
@@ -199,7 +215,7 @@ var Scenes = map[string]Scene{
 	}},
 	"first-start": {State: view.Starting, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		k.Pods, k.Answers = nil, nil
-		c.Status.Leader, c.Status.Members, c.Status.Quorum = nil, nil, nil
+		c.Status.Leader, c.Status.Members, c.Status.Quorum, c.Status.Endpoints = nil, nil, nil, nil
 		c.Spec.Restore = &v1alpha1.RestoreSpec{IfEmpty: new(v1alpha1.IfEmptyStart)}
 		const message = "Pod demo-recovery-1f-salvage is about to check the storage for a backup to start from"
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonRestoring, message)

@@ -53,10 +53,12 @@ func healthy(name string) v1alpha1.EtcdCluster {
 		},
 		Status: v1alpha1.EtcdClusterStatus{
 			ObservedGeneration: ptr.To[int64](2), Version: ptr.To("3.6.18"), Leader: ptr.To(name + "-0"),
+			TLS: &v1alpha1.TLSStatus{ClientSecret: ptr.To(name + "-client-tls")},
 		},
 	}
 	for i, node := range []string{"node-a", "node-b", "node-c"} {
 		member := fmt.Sprintf("%s-%d", name, i)
+		c.Status.Endpoints = append(c.Status.Endpoints, metadata.ClientURL(&c, i))
 		c.Status.Members = append(c.Status.Members, v1alpha1.MemberStatus{
 			Name: member, ID: ptr.To(fmt.Sprintf("8e9e05c52164694%d", i)), Role: v1alpha1.RoleVoter,
 			Health: v1alpha1.HealthHealthy, Version: ptr.To("3.6.18"), Node: ptr.To(node), Volume: ptr.To(member + "-volume"),

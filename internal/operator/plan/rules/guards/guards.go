@@ -231,8 +231,7 @@ func NoMajority(w *planner.Planner) {
 		w.Forbid(planner.Membership | planner.Cleanup) // the alarm's rule gives the advice
 		return
 	case c.Etcd.Serving:
-		p = reasons.Wait(v1alpha1.ReasonMemberUnhealthy,
-			"etcd is serving, but too few voters are healthy for a change: "+c.UnhealthyVoters())
+		p = reasons.Wait(v1alpha1.ReasonMemberUnhealthy, "too few voters are healthy for a change: "+c.UnhealthyVoters())
 	default:
 		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "the cluster has no quorum: "+cmp.Or(c.UnhealthyVoters(),
 			"etcd is not responding"))
