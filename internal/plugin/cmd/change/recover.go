@@ -57,8 +57,11 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name s
 		return err
 	}
 	fmt.Fprint(p.Out, planText(chosen))
-	if ptr.Deref(loss.Recovering, false) && chosen.ID == loss.ID && o.leasedKeys == nil {
-		fmt.Fprintln(p.Err, "The recovery is already running.")
+	if underWay := whyUnderWay(c, chosen, o.leasedKeys); underWay != "" {
+		fmt.Fprintln(p.Err, underWay)
+		if o.DryRun || o.NoWait {
+			return nil
+		}
 		return p.Follow(ctx, c, p.Source.Now(), recovered(chosen, cli.StallOf(c)), cli.StallOf(c)...)
 	}
 	if o.leasedKeys == nil && locksMayMove(chosen) {
@@ -79,6 +82,25 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name s
 			Done: recovered(chosen, cli.StallOf(c))})
 }
 
+// whyUnderWay says why the chosen plan needs no further approval, as when the command is repeated after Ctrl-C; empty
+// if it needs one. Another source, or another choice for the leased keys, must be confirmed.
+func whyUnderWay(c *v1alpha1.EtcdCluster, chosen v1alpha1.QuorumLossStatus, leased *v1alpha1.LeasedKeys) string {
+	loss, approval := c.Status.QuorumLoss, ptr.Deref(c.Spec.Recovery, v1alpha1.RecoverySpec{})
+	unconfirmed := func(m v1alpha1.MissingStatus) bool {
+		return !ptr.Deref(m.Fenced, false) && !slices.Contains(approval.ConfirmMissing, m.Name)
+	}
+	switch {
+	case leased != nil && !ptr.Equal(leased, approval.LeasedKeys):
+		return ""
+	case ptr.Deref(loss.Recovering, false) && chosen.ID == loss.ID:
+		return "The recovery is already running."
+	case approval.QuorumLossID == chosen.ID && !slices.ContainsFunc(chosen.Missing, unconfirmed):
+		return "The recovery is already approved."
+	default:
+		return ""
+	}
+}
+
 func noPlan(c *v1alpha1.EtcdCluster) error {
 	if cli.IsHibernated(c) {
 		return fmt.Errorf("there is nothing to approve, because the operator plans no recovery while %s is hibernated: %s",
@@ -89,6 +111,10 @@ func noPlan(c *v1alpha1.EtcdCluster) error {
 	}) {
 		return fmt.Errorf("there is no plan to approve yet, because the operator reads the members' volumes first. Try "+
 			"again in a minute, or see kubectl quorate status %s -n %s", c.Name, c.Namespace)
+	}
+	if c.Spec.Recovery != nil && meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable) {
+		return fmt.Errorf("there is nothing to approve, because %s has quorum. If you were following a recovery, it has "+
+			"ended: kubectl quorate status %[1]s -n %s", c.Name, c.Namespace)
 	}
 	return fmt.Errorf("the operator has not detected that %s lost a majority of its data, or is still reading what "+
 		"is left, so there is nothing to approve: kubectl quorate status %[1]s -n %s", c.Name, c.Namespace)

@@ -2,13 +2,17 @@ package change
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/cli/clitest"
 )
 
@@ -56,6 +60,57 @@ func TestRecover_Sources(t *testing.T) {
 				t.Errorf("spec.recovery is %+v, want a consent to %q", got, test.approved)
 			}
 		})
+	}
+}
+
+func TestRecover_Repeated(t *testing.T) {
+	const asks, follows = "Enter the quorum loss ID", "continues in the background"
+	drop, restore := new(v1alpha1.LeasedKeysDrop), new(v1alpha1.LeasedKeysRestore)
+	for name, test := range map[string]struct {
+		options              recoverOptions
+		notBegun, newMissing bool
+		want                 string
+	}{
+		"with the same flag":         {options: recoverOptions{leasedKeys: drop}, want: follows},
+		"without the flag":           {want: follows},
+		"before the operator begins": {options: recoverOptions{leasedKeys: drop}, notBegun: true, want: follows},
+		"with another choice":        {options: recoverOptions{leasedKeys: restore}, want: asks},
+		"with another source":        {options: recoverOptions{leasedKeys: drop, source: "demo-0"}, want: asks},
+		"with an unconfirmed member": {options: recoverOptions{leasedKeys: drop}, notBegun: true, newMissing: true, want: asks},
+		"as a dry run":               {options: recoverOptions{leasedKeys: drop, ChangeOptions: cli.ChangeOptions{DryRun: true}}},
+		"without waiting":            {options: recoverOptions{leasedKeys: drop, ChangeOptions: noWait}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := lost()
+			loss := c.Status.QuorumLoss
+			loss.Recovering, loss.Source, loss.Sources = new(!test.notBegun), new("archive/vault"), []v1alpha1.RecoverySource{
+				{Name: "archive/vault", State: v1alpha1.SourceGood, ID: &loss.ID},
+				{Name: "demo-0", State: v1alpha1.SourceGood, ID: new("bbbbbbbbbbbbbbbb")},
+			}
+			c.Spec.Recovery = &v1alpha1.RecoverySpec{QuorumLossID: loss.ID, ConfirmMissing: []string{"demo-2"}, LeasedKeys: drop}
+			if test.newMissing {
+				c.Spec.Recovery.ConfirmMissing = nil
+			}
+			p, said := clitest.New(t, c, "demo-2\nno\n")
+			ctx, interrupt := context.WithTimeout(t.Context(), time.Second)
+			defer interrupt()
+			err := recoverCluster(ctx, p, test.options, "demo")
+			text := said.String()
+			if strings.Contains(text, asks) != (test.want == asks) || strings.Contains(text, follows) != (test.want == follows) ||
+				(err == nil) != (test.want == "") {
+				t.Errorf("error %v, want %q in:\n%s", err, test.want, text)
+			}
+		})
+	}
+}
+
+func TestRecover_RepeatedAfterTheEnd(t *testing.T) {
+	c := clitest.Demo()
+	c.Spec.Recovery = &v1alpha1.RecoverySpec{QuorumLossID: "bf3e4140961f62b0"}
+	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+	p, _ := clitest.New(t, c, "")
+	if err := recoverCluster(t.Context(), p, recoverOptions{}, "demo"); !strings.Contains(fmt.Sprint(err), "demo has quorum") {
+		t.Errorf("got %v, want to hear that the cluster has quorum", err)
 	}
 }
 
