@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -52,7 +53,18 @@ func NewCtlCommand(p *cli.Plugin) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&memberName, "member", "", "connect only to this member")
 	cmd.Flags().BoolVar(&inPod, "in-pod", false, "run etcdctl in a member's Pod")
+	cmd.SetFlagErrorFunc(hintAtDashes("etcdctl's arguments: kubectl quorate ctl CLUSTER -- get --prefix /"))
 	return cmd
+}
+
+// hintAtDashes adds a hint to the error for an unknown flag, which is usually meant for the program that is run.
+func hintAtDashes(before string) func(*cobra.Command, error) error {
+	return func(_ *cobra.Command, err error) error {
+		if _, unknown := errors.AsType[*pflag.NotExistError](err); unknown {
+			return fmt.Errorf("%w. Put -- before %s", err, before)
+		}
+		return err
+	}
 }
 
 // NewEnvCommand returns the env command.
@@ -97,6 +109,7 @@ func NewEnvCommand(p *cli.Plugin) *cobra.Command {
 	cmd.Flags().StringVar(&user, "user", "", "name of an EtcdUser")
 	cmd.Flags().StringVar(&relay.Image, "image", "", "with --user, connect through a Pod with this etcd image")
 	p.Pod.AddFlags(cmd.Flags())
+	cmd.SetFlagErrorFunc(hintAtDashes("the command: kubectl quorate env CLUSTER -- etcdctl get --prefix /"))
 	return cmd
 }
 
