@@ -49,7 +49,7 @@ func Schedule(text string, timeZone *string, now time.Time) (cron.Schedule, erro
 	if _, err := time.LoadLocation(zone); err != nil {
 		return nil, fmt.Errorf("timeZone %q is not in the IANA time zone database: use a name such as Europe/Berlin", zone)
 	}
-	schedule, err := cron.ParseStandard("CRON_TZ=" + zone + " " + sundayAsZero(text))
+	schedule, err := cron.ParseStandard("CRON_TZ=" + zone + " " + SundayAsZero(text))
 	if err == nil && schedule.Next(now).IsZero() {
 		err = errNever
 	}
@@ -62,10 +62,11 @@ func Schedule(text string, timeZone *string, now time.Time) (cron.Schedule, erro
 // untilSeven matches a day of the week that is 7, or a range up to 7 with an optional step.
 var untilSeven = regexp.MustCompile(`^(?:([0-7])-)?7(?:/([1-7]))?$`)
 
-// sundayAsZero rewrites the day of the week 7, which crontab accepts for Sunday and the parser does not.
-func sundayAsZero(schedule string) string {
+// SundayAsZero rewrites the day of the week 7, which crontab accepts for Sunday. Neither the parser nor a CronJob
+// does. Any other schedule is returned as it is.
+func SundayAsZero(schedule string) string {
 	fields := strings.Fields(schedule)
-	if len(fields) != 5 {
+	if len(fields) != 5 || !strings.Contains(fields[4], "7") {
 		return schedule
 	}
 	var days []string

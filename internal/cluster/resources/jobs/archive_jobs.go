@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/window"
 )
 
 const (
@@ -51,7 +52,8 @@ func ArchiveKeeper(
 	component, schedule, zone := ComponentArchiveKeeper, restoreTestSchedule(a), (*string)(nil)
 	command := "keep"
 	if s := a.Spec.Snapshots; s != nil {
-		component, schedule, zone = ComponentArchiveSnapshot, s.Schedule, new(ptr.Deref(s.TimeZone, "UTC"))
+		component = ComponentArchiveSnapshot
+		schedule, zone = window.SundayAsZero(s.Schedule), new(ptr.Deref(s.TimeZone, "UTC"))
 		command, flags = "snapshot", append(append(flags, "--schedule"), supersedesFlags(a)...)
 	}
 	job := &batchv1.CronJob{

@@ -106,6 +106,18 @@ func TestArchiver_SameForAnyMembers(t *testing.T) {
 	}
 }
 
+func TestArchiveKeeper_SundayAsSeven(t *testing.T) {
+	c := spectest.Observed(spectest.Cluster())
+	for typed, want := range map[string]string{
+		"0 3 * * 7": "0 3 * * 0", "0 3 * * 5-7": "0 3 * * 5,6,0", "7  7 7 7 1-5": "7  7 7 7 1-5", "@weekly": "@weekly",
+	} {
+		a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{Snapshots: &v1alpha1.ArchiveSnapshots{Schedule: typed}}}
+		if got := ArchiveKeeper(c.Object, c.PodSettings, a, nil).Spec.Schedule; got != want || a.Spec.Snapshots.Schedule != typed {
+			t.Errorf("%q: the CronJob has %q, want %q, and the spec has %q", typed, got, want, a.Spec.Snapshots.Schedule)
+		}
+	}
+}
+
 // A policy that demands a label looks at Jobs and Pods, too, which Kubernetes makes from templates.
 func TestArchiveObjects_InheritLabels(t *testing.T) {
 	c := spectest.Observed(spectest.Cluster(spectest.Inherits(map[string]string{"cost-center": "4711"}, nil)))
