@@ -249,6 +249,10 @@ func (w *world) runPod(pod *corev1.Pod) {
 		status.Conditions = unschedulable("3 Insufficient memory")
 	case w.nodeFull && w.mustJoin(pod), w.noRetry && len(pod.Status.Conditions) > 0 && pod.Labels["retry"] == "":
 		status.Conditions = unschedulable("1 Insufficient cpu, 2 node(s) didn't match pod affinity rules. preemption: no")
+	case w.hasBinaryEnvironment(pod):
+		pod.Spec.NodeName = "node"
+		w.must(w.Update(w.t.Context(), pod))
+		status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: notText()}}
 	default:
 		pod.Spec.NodeName, status = "node", w.runProgram(pod)
 		w.must(w.Update(w.t.Context(), pod))

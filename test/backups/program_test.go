@@ -114,7 +114,7 @@ func (w *world) isRevoked(name string) bool {
 // query is the archiver's report.
 func (w *world) query(context.Context, string, time.Time) (report.Report, error) {
 	pod := &corev1.Pod{ObjectMeta: named(archiverPod)}
-	if !w.has(pod) || w.isolated || w.killed(pod) {
+	if !w.has(pod) || w.hasBinaryEnvironment(pod) || w.isolated || w.killed(pod) {
 		return report.Report{}, errors.New("query the archiver: no response")
 	}
 	var r report.Report

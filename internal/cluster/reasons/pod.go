@@ -74,7 +74,7 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 		if missing := missingObject.FindStringSubmatch(w.Message); missing != nil {
 			return objectNotFound(missing)
 		}
-		return since(pod.CreationTimestamp.Time, PodNotStarting.With(oneLine(w.Message)))
+		return since(pod.CreationTimestamp.Time, ofUncreatedContainer(pod, s.Name, oneLine(w.Message)))
 	case "CrashLoopBackOff":
 		return ofCrash(pod, s.Name, s.LastTerminationState.Terminated)
 	default:
