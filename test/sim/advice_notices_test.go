@@ -39,6 +39,20 @@ func (w *advised) checkNotice(cause *reasons.Cause, words string) {
 	}
 }
 
+func TestNotice_PlainClientsBehindNetworkPolicy(t *testing.T) {
+	w := atRestWith(t, 3, managedTLS, func(s *v1alpha1.EtcdClusterSpec) {
+		s.TLS.PlainClients, s.NetworkPolicy = new(true), &v1alpha1.NetworkPolicySpec{}
+	})
+	w.showsAuthenticationOff = true
+	w.wait(time.Minute)
+	w.checkNotice(reasons.PlainTextOpen, "members accept http")
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.NetworkPolicy = nil })
+	w.steps(5)
+	if got := w.conditionReason(v1alpha1.ConditionActionRequired); got != v1alpha1.ReasonPlainTextOpen {
+		t.Errorf("without the policy, ActionRequired says %s", got)
+	}
+}
+
 func TestNotice_IgnoredValuesNextToHints(t *testing.T) {
 	w := atRestWith(t, 1, sized("1Gi"), release("3.6.5"))
 	modify(w, "demo", func(c *v1alpha1.EtcdCluster) {

@@ -75,5 +75,12 @@ var levels = map[Level]Effects{
 func (l Level) Effects() Effects { return levels[l] }
 
 // LevelOf returns the level of an entry of status.waits. The status stores no level, so it comes from the reason's row,
-// also for a variant with another level, and for a status from an older operator.
-func LevelOf(w v1alpha1.Wait) Level { return Of(w.Reason).Level }
+// also for a variant with another level, and for a status from an older operator. See Cause.MayBeNotice for the
+// exception.
+func LevelOf(w v1alpha1.Wait) Level {
+	cause := Of(w.Reason)
+	if cause.MayBeNotice && !Due(w) {
+		return LevelNotice
+	}
+	return cause.Level
+}

@@ -19,6 +19,9 @@ type Cause struct {
 	Reason string
 	// Level is the level of its problems, unless a rule makes one a blocker.
 	Level Level
+	// MayBeNotice means that a variant is a notice. The row must have no grace period, so that a wait that does not
+	// require action can only be that variant.
+	MayBeNotice bool
 
 	// NeedsAction means that a wait with this reason blocks the operator until an administrator acts.
 	NeedsAction bool
@@ -100,6 +103,13 @@ func (c *Cause) awaitingCloud() *Cause {
 func (c *Cause) transient() *Cause {
 	v := *c
 	v.Level = LevelTransient
+	return &v
+}
+
+// asNotice is the same cause where the user may have meant it. The row needs MayBeNotice.
+func (c *Cause) asNotice() *Cause {
+	v := *c
+	v.Level = LevelNotice
 	return &v
 }
 

@@ -43,3 +43,11 @@ func TestPage_WithoutRunbook(t *testing.T) {
 		}
 	}
 }
+
+func TestTable_MayBeNoticeHasNoGracePeriod(t *testing.T) {
+	for reason, c := range table {
+		if c.MayBeNotice && c.GracePeriod > 0 {
+			t.Errorf("%s would look like a notice during its grace period", reason)
+		}
+	}
+}

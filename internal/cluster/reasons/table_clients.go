@@ -7,12 +7,16 @@ var (
 	_ = row(Cause{Reason: v1alpha1.ReasonEnablingTLS, InProgress: true})
 
 	PlainTextOpen = row(Cause{
-		Reason: v1alpha1.ReasonPlainTextOpen, Level: LevelAdvisory, Runbook: "authentication",
+		Reason: v1alpha1.ReasonPlainTextOpen, Level: LevelAdvisory, MayBeNotice: true, Runbook: "authentication",
 		Message: "members accept http (spec.tls.plainClients) and etcd's authentication is off, so anyone who " +
 			"can connect can read and write all keys",
 		Action: action("Move the clients to https and remove spec.tls.plainClients, or give them passwords and enable " +
 			"authentication"),
 	})
+	// PlainTextBehindPolicy is PlainTextOpen with spec.networkPolicy. It stays visible, because a network plugin may
+	// ignore policies.
+	PlainTextBehindPolicy = PlainTextOpen.asNotice()
+
 	AliasNotSwitched = row(Cause{
 		Reason: v1alpha1.ReasonAliasNotSwitched, Level: LevelAdvisory, GracePeriod: applied, Runbook: "conflicts",
 		Message: "Service %s is listed in spec.clientService.aliases, but the operator did not create it and it does not " +

@@ -8,7 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckPlainClients warns while clients need neither a certificate nor a password.
+// CheckPlainClients warns while clients need neither a certificate nor a password. With a NetworkPolicy, the user
+// has chosen who those clients are, so the warning is only a notice.
 func CheckPlainClients(c *state.Cluster, report planner.Reporter) {
 	if !c.Etcd.AuthenticationOff || !member.OpenToPlainClients(c) {
 		return
@@ -17,5 +18,9 @@ func CheckPlainClients(c *state.Cluster, report planner.Reporter) {
 	if !metadata.AcceptsPlainClients(c.Object) {
 		do = reasons.AwaitHTTPClosed
 	}
-	report(reasons.PlainTextOpen.Problem().Do(do))
+	cause := reasons.PlainTextOpen
+	if c.Object.Spec.NetworkPolicy != nil {
+		cause = reasons.PlainTextBehindPolicy
+	}
+	report(cause.Problem().Do(do))
 }
