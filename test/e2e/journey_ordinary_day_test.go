@@ -37,7 +37,10 @@ func TestJourney_OrdinaryDayLooksOrdinary(t *testing.T) {
 		}
 	}
 	t.Log(strings.Join(notes, "\n"))
-	want := []string{"Started demo-0, demo-1, demo-2", "Removed member demo-3", "Removed member demo-4"}
+	want := []string{
+		"Started demo-0, demo-1, demo-2", "Started demo-4: learner demo-4 is joining the cluster",
+		"Removed member demo-3", "Removed member demo-4",
+	}
 	if why := lacking(strings.Join(notes, "\n"), want); why != "" {
 		t.Error(why)
 	}
