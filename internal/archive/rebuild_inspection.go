@@ -53,7 +53,9 @@ func InspectNewest(
 func Inspect(
 	ctx context.Context, storage store.Store, p Point, work, out string, at ...int64,
 ) (podresult.DataReport, error) {
-	report := podresult.DataReport{Lineage: p.Lineage.ID, ClusterID: p.Lineage.Cluster, Time: p.Time}
+	report := podresult.DataReport{
+		Lineage: p.Lineage.ID, ClusterID: p.Lineage.Cluster, Time: p.Time, Superseded: p.superseded, Abandoned: p.abandoned,
+	}
 	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
 	defer func() { _ = os.Remove(base) }() // a leftover only wastes space

@@ -168,6 +168,21 @@ func (l indexedLineage) wasRolledBack(all []indexedLineage) bool {
 	})
 }
 
+// findAbandoned returns the ID of the longest lineage that the cluster wrote before the rollback that began l. The ID
+// is empty without a rollback, or if either lineage is superseded.
+func (l indexedLineage) findAbandoned(all []indexedLineage) string {
+	if !l.wasRolledBack(all) || l.isDismissed(all) {
+		return ""
+	}
+	var longest indexedLineage
+	for _, o := range findCandidates(all) {
+		if o.Cluster == l.Cluster && o.Created.Before(l.Created) && o.lastRevision() > longest.lastRevision() {
+			longest = o
+		}
+	}
+	return longest.ID
+}
+
 // startedEmpty reports whether the cluster started without data although the folder already had some.
 func (l indexedLineage) startedEmpty(all []indexedLineage) bool {
 	return len(l.Fulls) > 0 && l.firstRevision() < restoreBump && !l.followsOwnCluster(all) &&

@@ -56,6 +56,9 @@ type Point struct {
 	known map[string]int64
 	// sourceCluster is as in salvage.Origin.
 	sourceCluster uint64
+	// superseded and abandoned are as in podresult.DataReport.
+	superseded bool
+	abandoned  string
 }
 
 // String describes the state for users.
@@ -105,6 +108,7 @@ func findIn(ctx context.Context, all []indexedLineage, t Target) (Point, error) 
 		p.Highest = max(p.Highest, other.lastRevision(), other.ParentRevision)
 	}
 	p.Lineage = l.Lineage
+	p.superseded, p.abandoned = l.isDismissed(all), l.findAbandoned(all)
 	p.index = l.LineageIndex
 	p.known = map[string]int64{}
 	for _, other := range all {

@@ -12,7 +12,14 @@ import (
 // snapshotIn stores a lineage with one scheduled snapshot.
 func snapshotIn(t *testing.T, folder store.Store, l Lineage) {
 	t.Helper()
-	storage, f := store.Within(folder, l.ID), Full{Revision: 7, Compacted: 7, Size: 1, Sum: "a", Taken: l.Created.Add(time.Minute)}
+	snapshotAt(t, folder, l, 7)
+}
+
+// snapshotAt adds a scheduled snapshot of this revision to a lineage.
+func snapshotAt(t *testing.T, folder store.Store, l Lineage, revision int64) {
+	t.Helper()
+	taken := l.Created.Add(time.Minute + time.Duration(revision)*time.Second)
+	storage, f := store.Within(folder, l.ID), Full{Revision: revision, Compacted: revision, Size: 1, Sum: "a", Taken: taken}
 	if err := errors.Join(WriteLineage(t.Context(), folder, l), storage.Create(t.Context(), f.Name(), strings.NewReader("a copy")),
 		writeJSON(t.Context(), storage, f.descriptionName(), f), MarkSnapshot(t.Context(), storage, f.Revision, f.Taken),
 	); err != nil {

@@ -77,6 +77,12 @@ func TestTools_MinorityOnRestoredVolumesReplaced(t *testing.T) {
 // rebind brings the members' data back on PersistentVolumes with other names, as Velero does.
 func (c *cluster) rebind(withPods bool, members ...string) {
 	c.t.Helper()
+	c.rebindFiles(func() {}, withPods, members...)
+}
+
+// rebindFiles is like rebind, and calls restoreFiles while none of these members runs.
+func (c *cluster) rebindFiles(restoreFiles func(), withPods bool, members ...string) {
+	c.t.Helper()
 	c.localOnly() // two PersistentVolumes name the same directory
 	c.unseen(func() {
 		var pods []*corev1.Pod
@@ -95,6 +101,7 @@ func (c *cluster) rebind(withPods bool, members ...string) {
 			c.bringBack(pvc)
 			pods = append(pods, pod)
 		}
+		restoreFiles()
 		for _, pod := range pods {
 			pod.ObjectMeta = metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name, Labels: pod.Labels, Annotations: pod.Annotations}
 			pod.Spec.NodeName, pod.Status = "", corev1.PodStatus{}

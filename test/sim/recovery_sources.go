@@ -72,6 +72,8 @@ type vault struct {
 	beyondHole int64
 	// buffered are all values that the archiver has received, if it could not upload the last ones.
 	buffered []string
+	// abandoned is the lineage that the cluster wrote before its volumes were rolled back.
+	abandoned string
 }
 
 // revision is the last one that can be restored.
@@ -88,6 +90,7 @@ func (v vault) inspect() podresult.DataReport {
 		return podresult.DataReport{Empty: true}
 	}
 	r := podresult.DataReport{ClusterID: v.cluster, Lineage: "lineage", Size: v.size, Fingerprint: fingerprintOf(v.values)}
+	r.Abandoned = v.abandoned
 	if v.beyondHole > 0 {
 		r.Incomplete, r.Reached = segmentMissing, v.revision()+v.beyondHole
 	}

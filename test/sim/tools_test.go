@@ -17,6 +17,7 @@ import (
 func toolActions(w *world) []action {
 	return []action{
 		{"a backup tool restores volumes", 1, durable | sameUsers, atRest(w, restoreVolumes)},
+		{"clients write to members that were restored behind the archive", 1, durable | sameUsers | noRestores, atRest(w, restoreBehindArchive)},
 		{"a tool restores a Pod from another namespace", 1, durable, atRest(w, restoreForeignPod)},
 		{"admission treats updates differently", 1, durable | sameVersion, atRest(w, upgradeBehindAdmission)},
 		{"history fills the quota", 1, durable, atRest(w, fillWithHistory)},
@@ -130,7 +131,7 @@ func deletePVCAndPod(r *draws, w *world) {
 
 // toolMutants break the invariants of the theme "tools".
 func toolMutants() []mutant {
-	return slices.Concat(copyMutants(), pendingPVCMutants(), versionStallMutants(), []mutant{
+	return slices.Concat(copyMutants(), forkMutants(), pendingPVCMutants(), versionStallMutants(), []mutant{
 		{
 			name:   "stop restored members without consent",
 			breaks: "members that serve on restored volumes are stopped only by a consent to those volumes",

@@ -40,6 +40,11 @@ type DataReport struct {
 	Descent Descent `json:"descent,omitzero"`
 	// Lineage is set for an archive.
 	Lineage string `json:"lineage,omitempty"`
+	// Superseded reports whether an administrator has ruled out Lineage as the cluster's newest state.
+	Superseded bool `json:"superseded,omitempty"`
+	// Abandoned names an earlier lineage of the same cluster, whose last writes a rollback of the volumes has undone.
+	// The field is empty once that lineage is superseded.
+	Abandoned string `json:"abandoned,omitempty"`
 	// Time is when the cluster had this state. Only an archive knows it.
 	Time time.Time `json:"time,omitzero"`
 	// Fingerprint describes the keys that a recovery from this source starts with.

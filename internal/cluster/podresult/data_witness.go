@@ -23,7 +23,12 @@ type DataCheck struct {
 	ContradictedBy []string
 	// DisputedBy are the sources that disagree with this one, where nothing decides which is right.
 	DisputedBy []string
+	// AbandonedIn is an archive that holds other writes than the source in its DataReport.Abandoned lineage.
+	AbandonedIn string
 }
+
+// LineageName names one lineage of the archive with the given source name.
+func LineageName(lineage, source string) string { return "lineage " + lineage + " of " + source }
 
 // String describes the check as a part of a sentence.
 func (c DataCheck) String() string {
@@ -65,7 +70,11 @@ func (w witnesses) checkSource(name string) DataCheck {
 	r, confirmed := w[name], int64(1) // revision 1 has no keys
 	for _, by := range slices.Sorted(maps.Keys(w)) {
 		other := w[by]
-		switch at, same := compareHashes(r, other, r.Revision); {
+		at, same := compareHashes(r, other, r.Revision)
+		if same && other.Abandoned != "" {
+			c.DisputedBy, c.AbandonedIn = append(c.DisputedBy, LineageName(other.Abandoned, by)), by
+		}
+		switch {
 		case by == name:
 		case w.refutesSource(other, r):
 			c.ContradictedBy = append(c.ContradictedBy, by)
@@ -87,16 +96,20 @@ func (w witnesses) checkSource(name string) DataCheck {
 }
 
 // refutesSource reports whether a shows that b is wrong.
+// Invariant: an archive is never outvoted. Restored volumes that took writes agree with each other, although they all
+// lack writes that the archive has.
 func (w witnesses) refutesSource(a, b DataReport) bool {
 	at, same := compareHashes(a, b, a.Revision)
 	_, sameCommitted := compareHashes(a, b, min(a.Committed(), b.Committed()))
 	switch {
 	case same:
 		return lacksWrites(b, a)
+	case a.Superseded != b.Superseded:
+		return b.Superseded
 	case sameCommitted && (overwroteProposals(a, b, at) || overwroteProposals(b, a, at)):
 		return overwroteProposals(a, b, at)
 	default:
-		return w.countSupport(a, b) > w.countSupport(b, a)
+		return b.Lineage == "" && w.countSupport(a, b) > w.countSupport(b, a)
 	}
 }
 

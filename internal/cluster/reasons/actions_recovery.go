@@ -55,6 +55,8 @@ var (
 		"node's disk")
 	RepairOrChooseSource = action("Keep all PVCs. Repair a source, or choose one yourself: kubectl quorate recover " +
 		"%s -n %s")
+	ChooseHistory = action("Choose between %[1]s and %[2]s, which each have writes that the other lacks. To keep " +
+		"%[1]s: %[3]s. To keep %[2]s: %[4]s")
 	BringNodeBackOrChooseSource = action("Bring such a node back, or choose a source yourself: kubectl quorate recover " +
 		"%s -n %s")
 	RestoreIntoVolumes = action("Restore the backup into a cluster with volumes: kubectl quorate restore %[1]s " +

@@ -45,11 +45,28 @@ type DataSource struct {
 	Reached int64 `json:"reached,omitempty"`
 	// Continued means that only recoveries lead from its cluster to the lost one, so that none of its data was discarded.
 	Continued bool `json:"continued,omitempty"`
+	// Rival is the other side of a known or possible fork, whose writes a recovery from this source gives up.
+	Rival Rival `json:"rival,omitzero"`
 	// Volume is set for a volume, whether or not it belongs to a member.
 	Volume *Survivor `json:"volume,omitempty"`
 	// Archive and Lineage are set for an archive.
 	Archive *v1alpha1.ArchiveLocation `json:"archive,omitempty"`
 	Lineage string                    `json:"lineage,omitempty"`
+}
+
+// Rival is one side of a fork: a history with writes that the other side lacks. The zero value means no fork.
+type Rival struct {
+	// Source is the name of the DataSource that holds the history.
+	Source string `json:"source"`
+	// Lineage is set if that source is an archive, and a recovery would read another of the archive's lineages.
+	Lineage string `json:"lineage,omitempty"`
+}
+
+func (r Rival) String() string {
+	if r.Lineage != "" {
+		return podresult.LineageName(r.Lineage, r.Source)
+	}
+	return r.Source
 }
 
 // Choosable reports whether the user can approve a recovery from the source.

@@ -18,7 +18,13 @@ import (
 // releasedRecord reads a ConfigMap that ReseedRecord wrote at commit 5fff3e9.
 func releasedRecord(t *testing.T, kind string) *corev1.ConfigMap {
 	t.Helper()
-	text, err := os.ReadFile("testdata/record-of-" + kind + "-5fff3e9.yaml")
+	return recordIn(t, "record-of-"+kind+"-5fff3e9")
+}
+
+// recordIn reads the ConfigMap in a file of testdata.
+func recordIn(t *testing.T, name string) *corev1.ConfigMap {
+	t.Helper()
+	text, err := os.ReadFile("testdata/" + name + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,3 +34,33 @@ func TestRecoveryRecord_WithSources(t *testing.T) {
 		t.Errorf("the record is read as %+v (%v), want %+v", r, err, loss)
 	}
 }
+
+// In this record, three restored volumes have outvoted an archive that is ahead of them.
+func TestRecoveryRecord_OutvotedArchiveOfEarlierRelease(t *testing.T) {
+	released := recordIn(t, "record-of-outvoted-archive-c12bacc9")
+	r, err := records.ParseReseed("demo", released)
+	if err != nil || r.Loss.Source != "demo-0" {
+		t.Fatalf("the record is read as %+v (%v)", r, err)
+	}
+}
+
+// An earlier release drops the field rival, and must compute the same ID.
+func TestRecoveryRecord_WithRival(t *testing.T) {
+	loss := records.WithSource(state.QuorumLoss{ClusterID: 7, Sources: []state.DataSource{{
+		Name: "archive/vault", State: v1alpha1.SourceDisputed, ClusterID: 7, Revision: 5, Lineage: "two",
+		Rival: state.Rival{Source: "archive/vault", Lineage: "one"},
+	}}}, "archive/vault")
+	c := spectest.Cluster()
+	record, err := records.ReseedRecord(c, state.Reseed{Loss: loss, From: "old-1", To: "new-2", Generation: 2, Size: 1, Version: "3.6.16"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	spectest.Golden(t, "record-with-rival", record)
+	if r, err := records.ParseReseed(c.Name, record); err != nil || !reflect.DeepEqual(r.Loss, loss) {
+		t.Errorf("the record is read as %+v (%v), want %+v", r, err, loss)
+	}
+	loss.Sources[0].Rival = state.Rival{}
+	if records.LossID(loss) != loss.ID {
+		t.Error("the ID depends on the rival")
+	}
+}

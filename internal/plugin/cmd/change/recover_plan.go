@@ -74,7 +74,7 @@ func locksMayMove(loss v1alpha1.QuorumLossStatus) bool {
 		(strings.HasPrefix(s.Name, state.ArchivePrefix) || ptr.Deref(s.Revision, 0) < ptr.Deref(loss.Sources[0].Revision, 0))
 }
 
-// lossText is what is left and what is missing.
+// lossText is what is left and what is missing, and includes the plan if no source is chosen.
 func lossText(loss v1alpha1.QuorumLossStatus) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s. Quorum loss ID: %s\n\n", lossHeadline(loss), loss.ID)
@@ -92,6 +92,9 @@ func lossText(loss v1alpha1.QuorumLossStatus) string {
 			fence = "cannot run again"
 		}
 		fmt.Fprintf(&b, "  %s%s  %s. It %s\n", m.Name, onNode(m), view.Clean(m.Reason), fence)
+	}
+	if loss.Source == nil && len(loss.Sources) > 0 { // the plan says what the user chooses between
+		b.WriteString(planText(loss))
 	}
 	return b.String()
 }

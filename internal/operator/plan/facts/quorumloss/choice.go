@@ -25,7 +25,9 @@ func rankSources(c *state.Cluster, found []candidate) []state.DataSource {
 	crossCheck(found)
 	traceDescent(c, found)
 	var sources []state.DataSource
-	for _, f := range bestFirst(c, found) {
+	ranked := bestFirst(c, found)
+	for _, f := range ranked {
+		f.Rival = findRival(f, ranked)
 		if why, _ := Obstacle(c, &f.DataSource); why != "" {
 			f.Reason = reasons.Join("it "+why, f.Reason)
 		}
@@ -74,7 +76,7 @@ func crossCheck(found []candidate) {
 		case len(check.DisputedBy) > 0:
 			f.State = v1alpha1.SourceDisputed
 		}
-		f.Checked, f.verified = check.String(), check.Verified
+		f.Checked, f.check = check.String(), check
 	}
 }
 
@@ -91,7 +93,7 @@ func bestFirst(c *state.Cluster, found []candidate) []candidate {
 	}
 	slices.SortStableFunc(volumes, func(b, a candidate) int {
 		return cmp.Or(compareStanding(c, a, b), compareLogs(a.report, b.report),
-			state.OneIf(a.verified)-state.OneIf(b.verified),
+			state.OneIf(a.check.Verified)-state.OneIf(b.check.Verified),
 			state.OneIf(b.Volume.Unstartable)-state.OneIf(a.Volume.Unstartable),
 			state.OneIf(isVoterInOwnLog(a.report))-state.OneIf(isVoterInOwnLog(b.report)))
 	})

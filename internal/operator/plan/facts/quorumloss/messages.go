@@ -15,11 +15,11 @@ func NoSourceProposed(loss state.QuorumLoss) bool { return len(loss.Sources) > 0
 
 // DescribePlan describes what the recovery does, in full sentences.
 func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
-	plan := append(sparePlan(c, loss),
-		"All member Pods are stopped. No volume is deleted or changed: all PVCs are kept.")
+	plan := append(describeFork(c, loss), sparePlan(c, loss)...)
+	plan = append(plan, "All member Pods are stopped. No volume is deleted or changed: all PVCs are kept.")
 	if loss.Uninspected {
 		plan = append(plan, "The volumes are not checked yet. They are then compared with each other and with the "+
-			"cluster's archives. Unless the best source is one of these volumes, you are asked again.")
+			"cluster's archives. Unless one of these volumes is clearly the best source, you are asked again.")
 	}
 	hasData := func(s state.DataSource) bool { return s.Revision > 0 }
 	if loss.Source != state.EmptySource && (len(loss.Survivors) > 0 || slices.ContainsFunc(loss.Sources, hasData)) {
@@ -83,6 +83,8 @@ func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
 	switch ahead := loss.SourceAheadOf(s); {
 	case s.Name == state.EmptySource:
 		return "everything"
+	case s.Rival.Source != "" && s.State != v1alpha1.SourceContradicted:
+		return fmt.Sprintf("writes that only %s has, and any after revision %d", s.Rival, s.Revision)
 	case s.State == v1alpha1.SourceContradicted, s.State == v1alpha1.SourceDisputed:
 		return "any key may be missing or wrong"
 	case s.EndedBy != "" && ahead == nil:

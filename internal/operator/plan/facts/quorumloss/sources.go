@@ -23,8 +23,8 @@ import (
 // candidate is a source together with what its inspection found.
 type candidate struct {
 	state.DataSource
-	report   podresult.DataReport
-	verified bool
+	report podresult.DataReport
+	check  podresult.DataCheck
 	// successors is how many clusters are known to have followed its own.
 	successors int
 	// began is when a restore or recovery created its cluster; zero if none did.

@@ -1,11 +1,14 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -13,19 +16,36 @@ import (
 
 // CheckGivenUpWrites says how to get the writes that the last recovery left behind, until spec.recovery is removed.
 func CheckGivenUpWrites(c *state.Cluster, report planner.Reporter) {
-	consent := c.Object.Spec.Recovery
-	for _, r := range c.Reseeds {
-		if consent == nil || consent.QuorumLossID != r.Loss.ID || !r.Switched(c.Latch) {
-			continue
-		}
-		chosen := ptr.Deref(r.Loss.ChosenSource(), state.DataSource{Name: state.EmptySource})
-		if ahead := r.Loss.SourceAheadOf(chosen); ahead != nil {
-			report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the recovery gave up revisions %d to %d, which %s has",
-				chosen.Revision+1, ahead.Revision, placeOf(*ahead))).Suggest(reasons.FetchGivenUpWrites))
-		} else if unread := r.Loss.SourceNames(v1alpha1.SourceUnknown); len(unread) > 0 {
-			report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the recovery could not read %s, which may have "+
-				"writes after revision %d", state.Abbreviate(unread), chosen.Revision)).Suggest(reasons.FetchGivenUpWrites))
-		}
+	if text := describeGivenUp(c); text != "" {
+		report(reasons.Note(v1alpha1.ReasonAsSpecified, text).Suggest(reasons.FetchGivenUpWrites))
+	}
+}
+
+// describeGivenUp says where the writes are that the recovery in spec.recovery left behind, or is empty.
+func describeGivenUp(c *state.Cluster) string {
+	i := slices.IndexFunc(c.Reseeds, func(r *state.Reseed) bool {
+		consent := c.Object.Spec.Recovery
+		return consent != nil && consent.QuorumLossID == r.Loss.ID && r.Switched(c.Latch)
+	})
+	if i < 0 {
+		return ""
+	}
+	loss := c.Reseeds[i].Loss
+	chosen := ptr.Deref(loss.ChosenSource(), state.DataSource{Name: state.EmptySource})
+	rival := slices.IndexFunc(loss.Sources, func(s state.DataSource) bool { return s.Name == chosen.Rival.Source })
+	switch ahead, unread := loss.SourceAheadOf(chosen), loss.SourceNames(v1alpha1.SourceUnknown); {
+	case rival >= 0:
+		other := loss.Sources[rival]
+		other.Lineage = cmp.Or(chosen.Rival.Lineage, other.Lineage)
+		return "the recovery gave up any writes that only " + placeOf(other) + " has"
+	case ahead != nil:
+		return fmt.Sprintf("the recovery gave up revisions %d to %d, which %s has", chosen.Revision+1, ahead.Revision,
+			placeOf(*ahead))
+	case len(unread) > 0:
+		return fmt.Sprintf("the recovery could not read %s, which may have writes after revision %d",
+			state.Abbreviate(unread), chosen.Revision)
+	default:
+		return ""
 	}
 }
 
@@ -34,11 +54,11 @@ func placeOf(s state.DataSource) string {
 	if s.Volume != nil {
 		return "PVC " + s.Volume.Volume
 	}
-	return "lineage " + s.Lineage + " of " + s.Name
+	return podresult.LineageName(s.Lineage, s.Name)
 }
 
 // CheckKeptReboundVolumes names the rebound volumes of replaced members. The operator did not put the data there, so it
-// never deletes them.
+// never deletes them. The check is silent while such a volume may hold writes that a recovery gave up.
 func CheckKeptReboundVolumes(c *state.Cluster, report planner.Reporter) {
 	var kept []string
 	for _, v := range c.Leftovers.Volumes {
@@ -46,7 +66,7 @@ func CheckKeptReboundVolumes(c *state.Cluster, report planner.Reporter) {
 			kept = append(kept, v.Name)
 		}
 	}
-	if len(kept) > 0 {
+	if len(kept) > 0 && describeGivenUp(c) == "" {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"these restored PVCs are no longer used, and you can delete them: "+state.Abbreviate(kept)))
 	}

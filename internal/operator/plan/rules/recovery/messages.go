@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 )
 
 // whyNoSourceProposed says what is wrong with the best source that is not empty.
@@ -35,6 +36,9 @@ func chooseAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
 		const suffix = "-restored"
 		name := c.Object.Name[:min(len(c.Object.Name), maxName-len(suffix))] + suffix
 		return reasons.RestoreIntoVolumes.With(name, c.ArchiveSources[0].Name, c.Object.Namespace, c.Object.Name)
+	}
+	if do := quorumloss.ForkAdvice(c, loss); do != reasons.NoAction {
+		return do
 	}
 	do := reasons.RepairOrChooseSource
 	if slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode }) {
