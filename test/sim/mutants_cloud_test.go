@@ -1,5 +1,7 @@
 package sim
 
+const sparesVoters = "no member or placeholder preempts a voter for lack of room that the operator can see"
+
 // cloudMutants break the invariants of the theme "cloud", and those that let a takeover's first member start early.
 func cloudMutants() []mutant {
 	const (
@@ -19,6 +21,8 @@ func cloudMutants() []mutant {
 			planDir+"facts/health/room.go", "case !isWorthKeeping(c, m):", "case MUTANT, !isWorthKeeping(c, m):"),
 		in("separation", "keep a placeholder that is no longer needed", "no placeholder outlives its purpose",
 			planDir+"rules/placeholder/placeholder.go", "if !isWanted &&", "if !MUTANT && !isWanted &&"),
+		in("separation", "give a member without room a higher class", sparesVoters,
+			"internal/cluster/resources/member/pod_priority.go", "if c.RoomWithoutPreemption == nil ||", "if MUTANT || c.RoomWithoutPreemption == nil ||"),
 		in("cloud", "forget the cordon of a deleted node", replacesNone,
 			planDir+"facts/nodes/maintenance.go", "&& m.Volume.NodeDrain.Cordoned)", "&& m.Volume.NodeDrain.Cordoned && !MUTANT)"),
 		in("cloud", "pin a member that has stopped", replacesNone,
@@ -77,6 +81,10 @@ func poolMutants() []mutant {
 			planDir+"rules/placeholder/placeholder.go", "preempts := health.", "preempts := !MUTANT && health."),
 		in("separate nodes are required later; a full node is added at 30, a PriorityClass | none", "keep a rollout's placeholder from preempting", preempts,
 			planDir+"rules/placeholder/placeholder.go", "preempts := !slices.", "preempts := !MUTANT && !slices."),
+		in("a node hangs; required zones, a negative class | at its minimum", "let a placeholder outrank a voter", sparesVoters,
+			"internal/operator/act/placeholder.go", "if lowest == nil ||", "if MUTANT || lowest == nil ||"),
+		in("a node is off for 50, another from 45; required nodes, a spare node under pressure | none", "take a node under pressure for room", gains,
+			"internal/cluster/scheduling/scheduling.go", "!n.State.UnderPressure", "(MUTANT || !n.State.UnderPressure)"),
 		in("zones are required later; in one zone, and members are replaced as advised | at its minimum", "prove a template that leaves a voter without a node", apart,
 			planDir+"facts/templates/canary.go", "if isSeparating(c) {", "if isSeparating(c) && !MUTANT {"),
 		in("separate nodes are required later; local disks | none", "stop a voter that has no node", apart,

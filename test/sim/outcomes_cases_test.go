@@ -39,7 +39,7 @@ func localIn(zones string) hardware     { return hardware{zones: zones} }
 
 func situations() []situation {
 	return slices.Concat(nodeFailures(), zoneFailures(), secondFailures(), refusedReplacements(),
-		maintenanceWork(), addedSeparation(), refusedSeparation(), sizeChanges(), singleMembers())
+		maintenanceWork(), addedSeparation(), refusedSeparation(), sizeChanges(), singleMembers(), priorities())
 }
 
 func nodeFailures() []situation {
@@ -102,6 +102,8 @@ func secondFailures() []situation {
 			timeline{0: off("node-0"), 8: off("node-1"), 10: on("node-0"), 40: on("node-1")}, only(fixedSize)},
 		{"a node is off for 50, another from 45; required nodes", zonal("aaa"), 3, requireNodes,
 			timeline{0: off("node-0"), 45: off("node-1"), 50: on("node-0")}, only(fixedSize)},
+		{"a node is off for 50, another from 45; required nodes, a spare node under pressure", zonal("aaa"), 3, requireNodes,
+			timeline{0: inTurn(nodeIsAdded, newNodeIsUnderPressure, off("node-0")), 45: off("node-1"), 50: on("node-0")}, only(fixedSize)},
 		{"a node returns for 2 of every 20; required nodes", zonal("aaa"), 3, requireNodes, flaps, withAndWithout},
 		{"a node hangs, another member is evicted at 25; five, required nodes", hardware{zones: "aaaaa", zonalDisks: true, full: true}, 5,
 			requireNodes, timeline{0: off("node-0"), 25: func(p *nodePool) { p.kube.evict(p.kube.podsOf("node-1")[0]) }, 50: on("node-0")}, only(fixedSize)},
@@ -184,6 +186,23 @@ func addedSeparation() []situation {
 		{"a node hangs, and separate nodes are required at 10; required zones", zonal("abc"), 3, requireZones,
 			timeline{0: nodeHangs, 10: adds(requireNodes)[0]}, only(atMinimum)},
 		{"zones are required later; in two zones", zonal("aab"), 3, defaultPlacement, adds(requireZones), only(atMinimum)},
+	}
+}
+
+// priorities has cases in which a pending Pod could outrank a voter.
+func priorities() []situation {
+	high, scaled := inPriorityClass("high"), only(atMinimum)
+	return []situation{
+		{"a class and zones are added; in one zone, and members are replaced as advised", zonal("a"), 3, defaultPlacement,
+			asAdvisedAfter(userEdits(high, requireZones)), scaled},
+		{"a class and separate nodes are added; a full node is added at 30", zonal("aa"), 3, defaultPlacement,
+			timeline{0: userEdits(high, requireNodes), 30: inTurn(nodeIsAdded, newNodeIsFilled)}, only(fixedSize)},
+		{"a class and separate nodes are added; a quota of three Pods", zonal("aa"), 3, defaultPlacement,
+			timeline{0: inTurn(limitPods, userEdits(high, requireNodes))}, withAndWithout},
+		{"a node hangs; required zones, a negative class", zonal("abc"), 3, together(inPriorityClass("negative"), requireZones),
+			timeline{0: nodeHangs}, scaled},
+		{"a node hangs; required zones, a later default class", zonal("abc"), 3, requireZones,
+			timeline{0: inTurn(defaultClassIsAdded, nodeHangs)}, scaled},
 	}
 }
 

@@ -65,6 +65,12 @@ func newNodeIsFilled(p *nodePool) {
 	p.kube.pool.filled = p.kube.nodes[len(p.kube.nodes)-1]
 }
 
+func newNodeIsUnderPressure(p *nodePool) {
+	node := p.kube.node(p.kube.nodes[len(p.kube.nodes)-1])
+	node.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeDiskPressure, Effect: corev1.TaintEffectNoSchedule}}
+	p.store.put(node)
+}
+
 func limitPVCs(p *nodePool) {
 	forbid(p.advised, "exceeded quota: team, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=3, limited: persistentvolumeclaims=3",
 		func(*corev1.PersistentVolumeClaim) bool {

@@ -49,6 +49,13 @@ type referee struct {
 
 func (s situation) play(t *testing.T, a autoscaler) outcome {
 	t.Helper()
+	_, result := s.playIn(t, a)
+	return result
+}
+
+// playIn also returns the world, in which a test can continue.
+func (s situation) playIn(t *testing.T, a autoscaler) (*nodePool, outcome) {
+	t.Helper()
 	p := newNodePool(t, s.hardware)
 	p.apply(s.replicas, s.spec, func(spec *v1alpha1.EtcdClusterSpec) { spec.MinReadySeconds = nil })
 	p.rest()
@@ -61,7 +68,7 @@ func (s situation) play(t *testing.T, a autoscaler) outcome {
 	}
 	lastEvent := p.now
 	r.watchUntil(caseLength, func() bool { return min(p.now.Sub(lastEvent), p.now.Sub(r.troubled)) >= calmTime })
-	return r.summarize()
+	return p, r.summarize()
 }
 
 // watchUntil lets the operator work. Time passes faster while no object changes.

@@ -118,13 +118,15 @@ func splitCells(line string) []string {
 }
 
 // releasedOutcomes is the table of the released operator.
-const releasedOutcomes = "30f3af31"
+const releasedOutcomes = "c12bacc9"
 
-// refusesPlaceholder is the cost of keeping every voter until its successor has a place. The status names the quota.
-const refusesPlaceholder = "without a placeholder, a pool that adds a node looks like one that does not"
+// sparesVotersFirst is the cost of preempting no voter. The status says what holds the change, and its advice is tested.
+const sparesVotersFirst = "the Pod that c12bacc9 created could preempt a voter"
 
 var acceptedCosts = map[string]string{
-	"a node is deleted, its zone is sold out; required nodes, a quota of three Pods | at its minimum": refusesPlaceholder,
+	"a class and separate nodes are added; a full node is added at 30 | none":      sparesVotersFirst,
+	"a class and separate nodes are added; a quota of three Pods | at its minimum": sparesVotersFirst,
+	"a node hangs; required zones, a later default class | at its minimum":         sparesVotersFirst,
 }
 
 func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {

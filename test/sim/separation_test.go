@@ -3,6 +3,7 @@ package sim
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -29,6 +30,10 @@ func separationActions(w *world) []action {
 	zone := func(r *draws) string { return pick(r, "zone", []string{"a", "b", "c"}) }
 	return []action{
 		{"the user edits the required separation", 5, inZones, func(r *draws) { editSeparation(r, w) }},
+		{"the user edits the PriorityClass", 4, inZones, func(r *draws) {
+			class := pick(r, "class", []string{"high", "high", "low", "negative", "none"})
+			w.editSpec("PriorityClass "+class, inPriorityClass(strings.TrimSuffix(class, "none")))
+		}},
 		{"the user restarts the members", 2, inZones, func(*draws) { w.restartAll() }},
 		{"the autoscaler changes", 4, inZones, func(r *draws) { k.startAutoscaler(drawAutoscaler(r, k)) }},
 		{"a node is added", 1, inZones, func(r *draws) { k.addNodeIn(zone(r)) }},

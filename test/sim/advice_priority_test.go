@@ -1,0 +1,83 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/test/advice"
+)
+
+func TestAdvice_PriorityClassHeld(t *testing.T) {
+	p := poolAtRest(t, zonal("aaa"), 3, together(inMemory, requireNodes))
+	p.edit(inPriorityClass("high"))
+	p.follow(advice.Follows(t, reasons.PriorityClassHeld.Action), func(string) { nodeIsAdded(p) })
+	p.awaitClass()
+}
+
+func TestAdvice_ClassAndSeparationMeetFullNode(t *testing.T) {
+	for name, fix := range map[string]func(*nodePool){
+		"another node is added": nodeIsAdded,
+		"the class is changed first": func(p *nodePool) {
+			p.edit(removeSeparation)
+			p.awaitClass()
+			p.edit(requireNodes)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
+			p.edit(inPriorityClass("high"), requireNodes)
+			p.wait(5 * time.Minute)
+			inTurn(nodeIsAdded, newNodeIsFilled)(p)
+			p.follow(advice.Follows(t, reasons.AddNodeToSeparate), func(string) {
+				p.shows("keep the voters' PriorityClass")
+				fix(p)
+			})
+			p.awaitClass()
+		})
+	}
+}
+
+func TestAdvice_FormerClassIsDeleted(t *testing.T) {
+	for name, fix := range map[string]func(*nodePool){
+		"the class is created again": func(p *nodePool) { p.admission.deletedClass = "" },
+		"a node is added":            nodeIsAdded,
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := poolAtRest(t, zonal("aaa"), 3, together(inMemory, requireNodes, inPriorityClass("low")))
+			p.kube.startAutoscaler(atMinimum)
+			lowClassIsDeleted(p)
+			p.edit(inPriorityClass("high"))
+			p.follow(advice.Follows(t, reasons.PriorityClassHeld.Action), func(string) {
+				p.shows("PriorityClass low does not exist")
+				fix(p)
+			})
+			p.awaitClass()
+		})
+	}
+}
+
+func TestAdvice_LaterDefaultClass(t *testing.T) {
+	for name, row := range map[string]struct {
+		spec   specEdit
+		nodes  string
+		event  func(*nodePool)
+		action reasons.Action
+	}{
+		"a repair":     {requireZones, "abc", nodeHangs, reasons.AddNodeBeforeReplacing},
+		"a separation": {defaultPlacement, "aa", userEdits(requireNodes), reasons.AddNodeToSeparate},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := poolAtRest(t, zonal(row.nodes), 3, row.spec)
+			p.kube.startAutoscaler(atMinimum)
+			inTurn(defaultClassIsAdded, row.event)(p)
+			p.follow(advice.Follows(t, row.action), func(string) {
+				p.shows("the default PriorityClass is higher")
+				nodeIsAdded(p)
+			})
+			if n := p.seen.faults[voterPreempted]; n > 0 {
+				t.Errorf("%d voters were preempted", n)
+			}
+		})
+	}
+}
