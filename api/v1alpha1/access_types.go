@@ -50,7 +50,7 @@ type AccessSpec struct {
 	// +optional
 	GatewayClientsHavePasswords *bool `json:"gatewayClientsHavePasswords,omitempty"`
 
-	// users lists the namespaces in which EtcdUsers are allowed. The cluster's own namespace must be listed too.
+	// users lists the namespaces in which EtcdUsers are allowed. List the cluster's own only if it has EtcdUsers.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64

@@ -175,8 +175,8 @@ type SecretsTLS struct {
 
 	// server is the Secret with the server certificate. It must allow server and client authentication and be valid for
 	// the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Also include the name of one
-	// more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. Any client
-	// certificate that chains to its ca.crt grants access.
+	// more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. We recommend adding
+	// NAME-client and NAME-client.NAMESPACE.svc. Any client certificate that chains to the ca.crt grants access.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

@@ -110,7 +110,7 @@ spec:
                     type: boolean
                   users:
                     description: users lists the namespaces in which EtcdUsers are
-                      allowed. The cluster's own namespace must be listed too.
+                      allowed. List the cluster's own only if it has EtcdUsers.
                     items:
                       description: UserAccess is the maximum access for the EtcdUsers
                         in a set of namespaces.
@@ -4332,8 +4332,8 @@ spec:
                         description: |-
                           server is the Secret with the server certificate. It must allow server and client authentication and be valid for
                           the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Also include the name of one
-                          more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. Any client
-                          certificate that chains to its ca.crt grants access.
+                          more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. We recommend adding
+                          NAME-client and NAME-client.NAMESPACE.svc. Any client certificate that chains to the ca.crt grants access.
                         maxLength: 253
                         minLength: 1
                         type: string

@@ -23,7 +23,7 @@ type AccessSpecApplyConfiguration struct {
 	// without a common name. etcd rejects other gateway clients once authentication is on, so a running cluster with
 	// the gateway enabled waits for this confirmation.
 	GatewayClientsHavePasswords *bool `json:"gatewayClientsHavePasswords,omitempty"`
-	// users lists the namespaces in which EtcdUsers are allowed. The cluster's own namespace must be listed too.
+	// users lists the namespaces in which EtcdUsers are allowed. List the cluster's own only if it has EtcdUsers.
 	Users []UserAccessApplyConfiguration `json:"users,omitempty"`
 }
 

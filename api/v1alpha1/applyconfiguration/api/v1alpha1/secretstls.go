@@ -13,8 +13,8 @@ type SecretsTLSApplyConfiguration struct {
 	Peer *string `json:"peer,omitempty"`
 	// server is the Secret with the server certificate. It must allow server and client authentication and be valid for
 	// the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Also include the name of one
-	// more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. Any client
-	// certificate that chains to its ca.crt grants access.
+	// more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. We recommend adding
+	// NAME-client and NAME-client.NAMESPACE.svc. Any client certificate that chains to the ca.crt grants access.
 	Server *string `json:"server,omitempty"`
 	// client is the Secret with the operator's client certificate, issued by the server Secret's ca.crt. While etcd
 	// authentication is on, its common name must be a user with the root role.
