@@ -110,7 +110,8 @@ func TestAdvice_ForkedHistory(t *testing.T) {
 				kept = w.etcd.AcknowledgedWrites(w.formed)
 			}
 			w.follow(advice.Follows(t, reasons.ChooseHistory), func(text string) {
-				w.agreeTo(regexp.MustCompile(`--source (`+tt.choice+`)`).FindStringSubmatch(text)[1], completely)
+				printed := regexp.MustCompile("--source (" + tt.choice + ")").FindStringSubmatch(text)
+				w.agreeTo(printed[1], completely)
 			})
 			w.checkHolds(kept)
 			w.shows("writes that only " + tt.other)

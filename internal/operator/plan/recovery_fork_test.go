@@ -67,9 +67,10 @@ func TestRecovery_Fork(t *testing.T) {
 			if loss.Source != test.proposed || !slices.Equal(commands, test.commands) {
 				t.Errorf("%q is proposed, want %q and the commands %q in the plan:\n%s", loss.Source, test.proposed, test.commands, text)
 			}
-			d := plan.Next(c)
-			if _, begins := d.Step.(steps.BeginRecovery); begins != strings.HasPrefix(test.proposed, "demo-") {
-				t.Errorf("the consent from before the inspection leads to the step %v", d.Step)
+			d, suffices := plan.Next(c), strings.HasPrefix(test.proposed, "demo-")
+			_, begins := d.Step.(steps.BeginRecovery)
+			if sameID := loss.ID == c.Object.Spec.Recovery.QuorumLossID; begins != suffices || sameID != suffices {
+				t.Errorf("the consent from before the inspection leads to the step %v, and has the plan's ID: %t", d.Step, sameID)
 			}
 		})
 	}

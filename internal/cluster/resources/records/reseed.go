@@ -50,8 +50,12 @@ func LossID(l state.QuorumLoss) string {
 	for _, m := range l.Missing {
 		evidence += fmt.Sprintf("\nmissing %x", m.MemberID)
 	}
-	if l.Source != "" && !l.AnyVolume {
+	switch {
+	case l.Source != "" && !l.AnyVolume:
 		evidence += "\nsource " + l.Source + sourceEvidence(l)
+	case l.Source == "" && len(l.Sources) > 0:
+		// No record has such a plan. Its ID shows that an approval from before the inspection has lapsed.
+		evidence += "\nno source"
 	}
 	return metadata.ShortHash(evidence)
 }
