@@ -107,6 +107,32 @@ func TestClusterChart_PassesSpecsThrough(t *testing.T) {
 	}
 }
 
+func TestClusterChart_KeepsOnlyAProtectedCluster(t *testing.T) {
+	const others = `
+global: {protect: true}
+archives: {a: {spec: {destination: {volume: {claimName: a}}}}}
+users: {app: {spec: {allRights: true}}}
+cluster: `
+	for cluster, want := range map[string]string{
+		`{spec: {deletionProtection: true}}`:                                               "EtcdCluster=keep",
+		`{spec: {deletionProtection: "{{ .Values.global.protect }}"}}`:                     "EtcdCluster=keep",
+		`{spec: {deletionProtection: true}, annotations: {helm.sh/resource-policy: mine}}`: "EtcdCluster=mine",
+		`{spec: {deletionProtection: "false"}}`:                                            "",
+		`{spec: {replicas: 3}}`:                                                            "",
+	} {
+		text := render(t, clusterChart, "shop", "--values="+writeFile(t, filepath.Join(t.TempDir(), "values.yaml"), others+cluster))
+		got := ""
+		for _, object := range objectsIn(t, clusterChart, text) {
+			if policy, found := object.GetAnnotations()["helm.sh/resource-policy"]; found {
+				got += object.GetKind() + "=" + policy
+			}
+		}
+		if got != want {
+			t.Errorf("%s: the resource policies are %q, want %q", cluster, got, want)
+		}
+	}
+}
+
 func TestClusterChart_InvalidValues(t *testing.T) {
 	for value, mistake := range map[string]string{
 		"replicaCount=3":                              "a value of Bitnami's chart",

@@ -43,6 +43,10 @@ values: its name, namespace, labels, annotations and spec. name, spec: what thos
 {{- $metadata = include "etcd-cluster.normal" (dict "root" $root "types" $types.metadata "value" $metadata) | fromJson }}
 {{- $spec := include "etcd-cluster.normal" (dict "root" $root "types" (get $types .kind) "value" (.values.spec | default dict)) }}
 {{- $spec = merge (fromJson $spec) (include "etcd-cluster.normal" (dict "root" $root "types" dict "value" .spec) | fromJson) }}
+{{- /* Kubernetes refuses to delete a protected cluster, which would leave the release stuck in "uninstalling". */}}
+{{- if $spec.deletionProtection }}
+{{- $_ := set $metadata "annotations" (merge (dict) ($metadata.annotations | default dict) (dict "helm.sh/resource-policy" "keep")) }}
+{{- end }}
 ---
 {{ toYaml (dict "apiVersion" "quorate.dev/v1alpha1" "kind" .kind "metadata" $metadata "spec" $spec) }}
 {{- end }}
