@@ -130,6 +130,22 @@ func TestHibernation_FailingArchiveSaysWhatIsNotStored(t *testing.T) {
 	})
 }
 
+func TestHibernation_ShortWakeLeavesSnapshotOverdue(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t).inBucket("@hourly").archiving()
+	w.hibernate(true)
+	w.run(1)
+	w.now = w.now.Add(3 * time.Hour)
+	w.hibernate(false)
+	w.run(1)
+	w.hibernate(true)
+	w.run(2)
+	ready := w.condition(v1alpha1.ConditionReady)
+	if ready.Reason != v1alpha1.ReasonSnapshotMissing || strings.Contains(ready.Message, "failing") {
+		t.Errorf("want SnapshotMissing without a failure, got %s: %s", ready.Reason, ready.Message)
+	}
+}
+
 func TestHibernation_RevertedEditIsTriedAfterWaking(t *testing.T) {
 	t.Parallel()
 	for _, schedule := range []string{"", "@yearly"} {

@@ -91,7 +91,7 @@ func (v archiveView) ready(archiving, proven verdict, s *v1alpha1.EtcdArchiveSta
 	case proven.status == metav1.ConditionFalse:
 		return proven
 	case len(gaps) > 0 && open(gaps[len(gaps)-1]):
-		return no(reasons.Note(v1alpha1.ReasonRevisionsMissing, describeMissing(gaps)))
+		return v.revisionsMissing(gaps)
 	case v.restarting():
 		return starting("the archiver is restarting with new settings")
 	case v.Replacement(s) != "":

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
@@ -30,6 +31,7 @@ func (v archiveView) setContents(s *v1alpha1.EtcdArchiveStatus) {
 		return
 	}
 	if r.From.IsZero() {
+		v.setTotalLoss(s)
 		s.Lineage = cmp.Or(s.Lineage, &r.Lineage)
 		return
 	}
@@ -45,6 +47,21 @@ func (v archiveView) setContents(s *v1alpha1.EtcdArchiveStatus) {
 	if len(s.OtherLineages) > 0 && s.OtherLineages[0].From.Before(s.RecoverableFrom) {
 		s.RecoverableFrom = s.OtherLineages[0].From
 	}
+}
+
+// setTotalLoss opens a gap if the lineage was restorable and has lost every full copy, which the archiver reports as an
+// open hole from revision 1. The same hole in any other lineage means that its first copy is not stored yet.
+func (v archiveView) setTotalLoss(s *v1alpha1.EtcdArchiveStatus) {
+	r := v.Report
+	hasNoCopy := len(r.Holes) == 1 && r.Holes[0].Open && r.Holes[0].First == 1
+	if !hasNoCopy || s.RecoverableFrom == nil || ptr.Deref(s.Lineage, "") != r.Lineage {
+		return
+	}
+	lost := gap(r.Holes[0])
+	lost.From = s.RecoverableFrom // the hole of an empty folder has no start, and the API requires one
+	lost.Noticed = new(metav1.NewTime(v.Now.Truncate(time.Second)))
+	lost.To = lost.Noticed
+	s.Gaps, s.RecoverableFrom, s.OtherLineages = []v1alpha1.ArchiveGap{lost}, nil, nil
 }
 
 // setLastRevisions tells a recovery what the archive has. While the cluster serves, that would change all the time.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 const (
@@ -107,6 +108,12 @@ func describeGaps(gaps []v1alpha1.ArchiveGap) string {
 	}
 }
 
-func describeMissing(gaps []v1alpha1.ArchiveGap) string {
-	return "part of the archive is missing: points in time " + moments(gaps)
+// revisionsMissing is the verdict on an open gap. The archiver closes the gap by itself, but needs running members.
+func (v archiveView) revisionsMissing(gaps []v1alpha1.ArchiveGap) verdict {
+	const reason = v1alpha1.ReasonRevisionsMissing
+	missing := "backups are missing: points in time " + moments(gaps)
+	if v.Hibernated() {
+		return no(reasons.Of(reason).With(asleep + missing).Do(reasons.WakeToBackUp.With(v.Object.Spec.ClusterName)))
+	}
+	return no(reasons.Note(reason, missing))
 }

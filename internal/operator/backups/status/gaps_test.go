@@ -100,3 +100,47 @@ func TestStatus_KeepsGapsUntilStorageIsListed(t *testing.T) {
 		}
 	}
 }
+
+func TestStatus_EmptiedArchive(t *testing.T) {
+	t.Parallel()
+	asleep := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Hibernated: new(true)}}
+	for action, cluster := range map[string]*v1alpha1.EtcdCluster{"False None": {}, "True RevisionsMissing": asleep} {
+		a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo"}}
+		a.Status = statusOf(a, scene{cluster: &v1alpha1.EtcdCluster{}, report: reported(0, "")})
+		from := a.Status.RecoverableFrom
+		for range 2 {
+			a.Status = statusOf(a, scene{cluster: cluster, report: withoutCopy("l", report.Hole{First: 1, Last: 7, Open: true})})
+			is(t, a.Status, v1alpha1.ConditionReady, "False RevisionsMissing")
+			is(t, a.Status, v1alpha1.ConditionActionRequired, action)
+			if s := a.Status; s.RecoverableFrom != nil || len(s.Gaps) != 1 || !s.Gaps[0].From.Equal(from) || s.Gaps[0].To.IsZero() {
+				t.Errorf("recoverableFrom is %v, and the gaps are %+v, want one from %v", s.RecoverableFrom, s.Gaps, from)
+			}
+		}
+		refilled := statusOf(a, scene{cluster: &v1alpha1.EtcdCluster{}, report: reported(0, "")})
+		is(t, refilled, v1alpha1.ConditionReady, "True Archived")
+	}
+}
+
+// withoutCopy is the report on a lineage from which nothing can be restored.
+func withoutCopy(lineage string, holes ...report.Hole) *report.Report {
+	return &report.Report{State: report.State{Lineage: lineage, Until: now, Revision: 7}, Holes: holes}
+}
+
+func TestStatus_NoCopyIsNotAlwaysALoss(t *testing.T) {
+	t.Parallel()
+	restorable := v1alpha1.EtcdArchiveStatus{Lineage: new("l"), RecoverableFrom: new(metav1.NewTime(now))}
+	all := report.Hole{First: 1, Last: 7, Open: true}
+	for name, tt := range map[string]struct {
+		was    v1alpha1.EtcdArchiveStatus
+		report *report.Report
+	}{
+		"the first copy":                      {v1alpha1.EtcdArchiveStatus{Lineage: new("l")}, withoutCopy("l", all)},
+		"a new lineage":                       {restorable, withoutCopy("another", all)},
+		"a missing key, next to an older gap": {restorable, withoutCopy("l", hole(2*time.Hour, time.Hour, 3, 4))},
+	} {
+		s := statusOf(&v1alpha1.EtcdArchive{Status: tt.was}, scene{cluster: &v1alpha1.EtcdCluster{}, report: tt.report})
+		if len(s.Gaps) > 0 || !s.RecoverableFrom.Equal(tt.was.RecoverableFrom) {
+			t.Errorf("%s: recoverableFrom is %v, and the gaps are %+v", name, s.RecoverableFrom, s.Gaps)
+		}
+	}
+}

@@ -86,7 +86,10 @@ func (v archiveView) hibernatedSnapshots() verdict {
 	case !healthy && failed:
 		return v.leftUnstored(v1alpha1.ReasonNotStored, afterSnapshot(r.Until), f)
 	case !healthy && v.StoppedAt().After(v.Schedule.Due.Add(patience)):
-		return v.leftUnstored(v1alpha1.ReasonSnapshotMissing, afterSnapshot(r.Until), nil)
+		// Nothing may have failed: the snapshot can fall due during a hibernation, and a wake can be too short for it.
+		what := afterSnapshot(r.Until) + ", because it stopped before an overdue snapshot was taken"
+		return no(reasons.Of(v1alpha1.ReasonSnapshotMissing).With(what).
+			Do(reasons.WakeToBackUp.With(v.Object.Spec.ClusterName)))
 	default:
 		return snapshotKept(r.Until)
 	}
