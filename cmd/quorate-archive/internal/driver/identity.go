@@ -43,6 +43,11 @@ func denied(answer string) error {
 	return fmt.Errorf("%w the request (%s)", store.ErrRefused, answer)
 }
 
+// nodeRole is the only result of amazonRole whose credentials come from EC2's instance metadata service.
+const nodeRole = "the node's role, because the Pod has none"
+
+var errMetadataDisabled = errors.New("AWS_EC2_METADATA_DISABLED is true")
+
 // amazonIdentity remembers the last error of Amazon's provider. The client drops it and continues anonymously, which a
 // bucket without authentication relies on.
 type amazonIdentity struct {
@@ -51,7 +56,11 @@ type amazonIdentity struct {
 }
 
 func (a *amazonIdentity) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
-	value, err := a.IAM.RetrieveWithCredContext(c)
+	value, err := credentials.Value{}, errMetadataDisabled
+	// Amazon's SDKs honor this variable, but MinIO's provider does not.
+	if amazonRole() != nodeRole || !strings.EqualFold(os.Getenv("AWS_EC2_METADATA_DISABLED"), "true") {
+		value, err = a.IAM.RetrieveWithCredContext(c)
+	}
 	a.failed.Store(&err)
 	return value, err
 }
@@ -72,7 +81,7 @@ func amazonRole() string {
 	case os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")+os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") != "":
 		return "the role from EKS Pod Identity"
 	default:
-		return "the node's role, because the Pod has none"
+		return nodeRole
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
@@ -47,14 +48,14 @@ func blamesIdentity(t *testing.T, storage store.Store, fault report.Fault, quote
 	}
 }
 
+// grantedRole is the answer of STS with the access key "role".
+const grantedRole = `<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>` +
+	`<Credentials><AccessKeyId>role</AccessKeyId><SecretAccessKey>x</SecretAccessKey><Expiration>2100-01-01T00:00:00Z</Expiration>` +
+	`</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`
+
 func TestIdentity_Amazon(t *testing.T) {
-	const (
-		untrusted = `<ErrorResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><Error><Code>AccessDenied</Code>` +
-			`<Message>Not authorized to perform sts:AssumeRoleWithWebIdentity</Message></Error></ErrorResponse>`
-		granted = `<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>` +
-			`<Credentials><AccessKeyId>role</AccessKeyId><SecretAccessKey>x</SecretAccessKey><Expiration>2100-01-01T00:00:00Z</Expiration>` +
-			`</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`
-	)
+	const untrusted = `<ErrorResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><Error><Code>AccessDenied</Code>` +
+		`<Message>Not authorized to perform sts:AssumeRoleWithWebIdentity</Message></Error></ErrorResponse>`
 	token, s := asServiceAccount(t), storetest.NewS3(t, storetest.Habits{AllowedPrefix: "other/"})
 	b, err := openS3(s.Destination(), "") // it sends no request
 	if err != nil {
@@ -71,11 +72,84 @@ func TestIdentity_Amazon(t *testing.T) {
 	b.identity.Endpoint = storetest.Answering(t, http.StatusForbidden, untrusted)
 	blamesIdentity(t, b, report.FaultNoIdentity, "role/backups: Not authorized to perform sts:AssumeRoleWithWebIdentity")
 
-	b.identity.Endpoint = storetest.Answering(t, http.StatusOK, granted)
+	b.identity.Endpoint = storetest.Answering(t, http.StatusOK, grantedRole)
 	blamesIdentity(t, b, report.FaultDenied, "AccessDenied for role arn:aws:iam::1:role/backups")
 
 	s.Become(storetest.Habits{Keys: []string{"role"}})
 	write(t, b, "log/1", "it recovers without a restart")
+}
+
+// amazonProvider serves a role's credentials in the formats of IRSA and of Pod Identity, and counts all other requests,
+// which are those for the node's role.
+func amazonProvider(t *testing.T) (url string, forNode *atomic.Int32) {
+	t.Helper()
+	forNode = new(atomic.Int32)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.Method == http.MethodPost:
+			fmt.Fprint(w, grantedRole)
+		case r.URL.Path == "/pod-identity":
+			fmt.Fprint(w, `{"AccessKeyId": "role", "SecretAccessKey": "x", "Expiration": "2100-01-01T00:00:00Z"}`)
+		default:
+			forNode.Add(1)
+			w.WriteHeader(http.StatusNotFound)
+		}
+	}))
+	t.Cleanup(server.Close)
+	return server.URL, forNode
+}
+
+// publicS3 runs a bucket that needs no authentication.
+func publicS3(t *testing.T) *storetest.S3 {
+	t.Helper()
+	s := storetest.NewS3Handler(storetest.Habits{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Set("Authorization", "Credential=anyone/")
+		s.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	s.URL = server.URL
+	return s
+}
+
+func TestIdentity_AmazonMetadataDisabled(t *testing.T) {
+	token := asServiceAccount(t)
+	provider, forNode := amazonProvider(t)
+	private := storetest.NewS3(t, storetest.Habits{Keys: []string{"role"}})
+	open := func(t *testing.T, s *storetest.S3) *bucket {
+		t.Helper()
+		b, err := openS3(s.Destination(), "") // it sends no request
+		if err != nil {
+			t.Fatal(err)
+		}
+		b.identity.Endpoint = provider
+		return b
+	}
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "True")
+	blamesIdentity(t, open(t, private), report.FaultNoIdentity, "AWS_EC2_METADATA_DISABLED")
+	write(t, open(t, publicS3(t)), "log/1", "a bucket without authentication works")
+	for name, env := range map[string]map[string]string{
+		"IRSA": {"AWS_WEB_IDENTITY_TOKEN_FILE": token, "AWS_ROLE_ARN": "arn:aws:iam::1:role/backups"},
+		"Pod Identity": {
+			"AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE": token, "AWS_CONTAINER_CREDENTIALS_FULL_URI": provider + "/pod-identity",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for variable, value := range env {
+				t.Setenv(variable, value)
+			}
+			write(t, open(t, private), "log/1", "the Pod's own role works")
+		})
+	}
+	if n := forNode.Load(); n > 0 {
+		t.Errorf("the metadata service got %d requests", n)
+	}
+
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "false")
+	write(t, open(t, publicS3(t)), "log/1", "the node's role is tried first")
+	if forNode.Load() == 0 {
+		t.Error("the metadata service got no request, although the variable is false")
+	}
 }
 
 func TestIdentity_Google(t *testing.T) {
