@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 
@@ -12,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -36,7 +38,7 @@ var credentialForms = []struct {
 var (
 	// sensitiveName matches the environment variables whose values are likely to be credentials, and fileName those
 	// among them that only name a file.
-	sensitiveName = regexp.MustCompile(`(?i)SECRET|PASSW|TOKEN|CREDENTIAL|KEY|CONNECTION_STRING`)
+	sensitiveName = regexp.MustCompile(`(?i)SECRET|PASSW|PASSPHRASE|TOKEN|CREDENTIAL|KEY|CONNECTION_STRING|HEADER`)
 	fileName      = regexp.MustCompile(`^ETCDCTL_KEY$|_(FILE|PATH|DIR)$`)
 	proxyName     = regexp.MustCompile(`(?i)_PROXY$`)
 	// proxyLogin matches the beginning of a proxy's address, which needs no scheme.
@@ -106,4 +108,32 @@ func (r *redactor) redact(text []byte) []byte {
 		text = form.pattern.ReplaceAll(text, []byte(form.replacement))
 	}
 	return text
+}
+
+// marshal returns an object as YAML without credentials. Each string is redacted before it is encoded, because YAML
+// folds and escapes long strings, and a search would then miss them.
+func (r *redactor) marshal(object runtime.Object) ([]byte, error) {
+	r.addObjectEnv(object)
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
+	if err != nil {
+		return nil, fmt.Errorf("convert the object: %w", err)
+	}
+	return yaml.Marshal(r.redactStrings(fields))
+}
+
+// redactStrings redacts every string in a decoded JSON value. It changes maps and lists in place.
+func (r *redactor) redactStrings(value any) any {
+	switch v := value.(type) {
+	case string:
+		return string(r.redact([]byte(v)))
+	case []any:
+		for i := range v {
+			v[i] = r.redactStrings(v[i])
+		}
+	case map[string]any:
+		for key := range v {
+			v[key] = r.redactStrings(v[key])
+		}
+	}
+	return value
 }

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -33,23 +32,25 @@ func TestRedact_LiteralEnvironment(t *testing.T) {
 		{Name: "https_proxy", Value: "me:MARK@proxy.example:3128"},
 		{Name: "AWS_WEB_IDENTITY_TOKEN_FILE", Value: "/var/run/token"},
 		{Name: "USE_TOKEN", Value: "true"},
+		{Name: "OTEL_EXPORTER_OTLP_HEADERS", Value: "authorization=Bearer MARK"},
+		{Name: "VENDOR_PASSPHRASE", Value: strings.Repeat(`MARK's "long" phrase `, 10)},
+		{Name: "VENDOR_PEM", Value: "-----BEGIN PRIVATE KEY-----\nMARK, with no end"},
+		{Name: "AWS_REGION", Value: "eu-central-1"},
 	}}}}
 	spec, err := json.Marshal(c.Spec)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.Annotations = map[string]string{corev1.LastAppliedConfigAnnotation: string(spec)}
-	text, err := yaml.Marshal(c)
+	text, err := new(redactor).marshal(c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var r redactor
-	r.addObjectEnv(c)
-	got := string(r.redact(text))
+	got := string(text)
 	if strings.Contains(got, "MARK") {
 		t.Errorf("a credential is left in:\n%s", got)
 	}
-	for _, want := range []string{"proxy.example:3128", "/var/run/token", `"true"`} {
+	for _, want := range []string{"proxy.example:3128", "/var/run/token", `"true"`, "eu-central-1"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%s is missing in:\n%s", want, got)
 		}

@@ -20,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
-	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
@@ -42,6 +41,8 @@ func (r reporter) objects(ctx context.Context) {
 	} {
 		r.list(ctx, "objects", list, here, labelled)
 	}
+	r.list(ctx, "objects/placeholders", &corev1.PodList{}, here,
+		client.MatchingLabels(metadata.PlaceholderSelector(r.cluster)))
 	for _, list := range []client.ObjectList{&corev1.NodeList{}, &storagev1.StorageClassList{}} {
 		r.list(ctx, "objects", list)
 	}
@@ -80,8 +81,7 @@ func (r reporter) list(ctx context.Context, folder string, list client.ObjectLis
 		if object, ok := item.(client.Object); ok {
 			object.SetManagedFields(nil)
 		}
-		r.bundle.addObjectEnv(item)
-		part, err := yaml.Marshal(item)
+		part, err := r.bundle.marshal(item)
 		text.WriteString("---\n" + string(part))
 		return err
 	})

@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
@@ -30,7 +29,7 @@ func (r reporter) operator(ctx context.Context, namespace string, own subjects) 
 		r.bundle.addObjectEnv(pod)
 		r.logs(ctx, pod, own.dropOthers)
 		pod.ManagedFields = nil
-		text, err := yaml.Marshal(pod)
+		text, err := r.bundle.marshal(pod)
 		r.bundle.addOr("objects/operator/"+pod.Name+".yaml", text, err)
 	}
 }
