@@ -1,5 +1,10 @@
 package reasons
 
+// returnedSource ends the actions for a source that runs again. The fence is stored with the source's data, so a source
+// without a volume comes back without the alarm.
+const returnedSource = "If it has an alarm, do not disarm it. If it has none, it accepts writes that this cluster " +
+	"lacks, so save its snapshot before you stop it"
+
 // Actions for takeovers and aliases.
 var (
 	CancelTakeover                 = action("To cancel the takeover, remove spec.adopt.takeOver")
@@ -26,8 +31,8 @@ var (
 	AvoidHeadlessAliases = action("Point their clients at a Service with an address, and remove them from " +
 		"spec.clientService. Or change to a DNS server that reads EndpointSlices, such as CoreDNS, and run %s")
 	UnblockTrialPod       = action("If spec.adopt is wrong, correct it. Without it, the cluster starts empty")
-	StopSourceBehindAlias = action("If that is the source, stop it, keep it stopped and do not disarm its alarm: %s. " +
-		"Otherwise remove the alias")
+	StopSourceBehindAlias = action("If that is not the source, remove the alias. Otherwise stop it, and keep it " +
+		"stopped: %s. " + returnedSource)
 	RemoveHelmHook = action("Upgrade the release without that hook, and keep it off. In Bitnami's chart, set " +
 		"preUpgradeJob.enabled=false, below etcd if it is a subchart")
 	DisablePreUpgradeJob = action("Set preUpgradeJob.enabled=false in the chart's values, below etcd if it is a " +
@@ -42,8 +47,8 @@ var (
 		"To take over, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks")
 	StartSourceIfUnsure = action("If it was, or if you are not sure, start the source again, which cancels the " +
 		"takeover. Otherwise finish the takeover with %s")
-	StopFencedSource = action("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before " +
-		"you scale it to 0, which saves 7 s)")
+	StopFencedSource = action("Run %s. Or stop the source yourself. Scale a StatefulSet or Deployment to 0, because " +
+		"a deleted Pod comes back")
 	KeepUsingSource = action("Keep using the source, and take it over with an EtcdCluster of another name. To discard " +
 		"those writes instead, stop the source and remove spec.adopt")
 	RetryTakeover = action(

@@ -33,7 +33,7 @@ var (
 		Reason: v1alpha1.ReasonSourceRunning, Runbook: "take-over",
 		Message: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +
 			"outdated data",
-		Action: action("Stop it, and remove it from Helm or Git. Do not disarm its alarm: writes to it would be lost"),
+		Action: action("Stop it, and remove it from Helm or Git. " + returnedSource),
 	})
 	// SourceReachable is SourceRunning while an alias leads to the source, or to anything else but the members.
 	SourceReachable = SourceRunning.variant("%s, outside this cluster, so some clients read outdated data or fail",

@@ -106,9 +106,8 @@ func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *
 	if err := getObject(ctx, o.Live, c, a.Others[0], &pod); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read Pod %s: %w", a.Others[0], err)
 	}
-	if owner := metav1.GetControllerOf(&pod); owner != nil && owner.Kind == "StatefulSet" {
-		a.StopOthers = fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=0", pod.Namespace,
-			reasons.ShellQuote(owner.Name))
+	if workload := metadata.WorkloadOf(&pod); workload != "" {
+		a.StopOthers = fmt.Sprintf("kubectl -n %s scale %s --replicas=0", pod.Namespace, reasons.ShellQuote(workload))
 	}
 	return nil
 }

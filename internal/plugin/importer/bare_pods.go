@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 )
@@ -118,6 +119,27 @@ func PodsBehind(endpoints []string, services []corev1.Service, pods []corev1.Pod
 	return nil
 }
 
+// StopCommand returns the shell command that stops the Pods. A ReplicaSet would recreate a deleted Pod, and without a
+// volume, the new Pod would be empty and accept writes. So Pods that have a workload are stopped by scaling it.
+func StopCommand(pods []corev1.Pod) string {
+	var workloads, names, commands []string
+	for _, pod := range pods {
+		if workload := metadata.WorkloadOf(&pod); workload != "" {
+			workloads = append(workloads, reasons.ShellQuote(workload))
+		} else {
+			names = append(names, pod.Name)
+		}
+	}
+	kubectl := "kubectl -n " + pods[0].Namespace
+	if len(workloads) > 0 {
+		commands = append(commands, kubectl+" scale "+strings.Join(slices.Compact(workloads), " ")+" --replicas=0")
+	}
+	if len(names) > 0 {
+		commands = append(commands, kubectl+" delete pod --grace-period=1 "+strings.Join(names, " "))
+	}
+	return strings.Join(commands, " && ")
+}
+
 // PodWarnings say what to know before stopping a source of bare Pods.
 func PodWarnings(pods []corev1.Pod) []string {
 	if len(pods) == 0 {
@@ -127,6 +149,10 @@ func PodWarnings(pods []corev1.Pod) []string {
 }
 
 func controllerWarnings(pods []corev1.Pod) []string {
+	if workload := metadata.WorkloadOf(&pods[0]); workload != "" {
+		return []string{fmt.Sprintf("You must scale %s to 0 when adopt tells you to. If a GitOps tool or an operator "+
+			"manages it, suspend that first, or it may start the source again.", workload)}
+	}
 	tool := metadata.ManagerOf(&pods[0])
 	if !tool.Reconciles {
 		return nil

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -35,4 +37,22 @@ func ManagerOf(obj metav1.Object) Manager {
 		}
 	}
 	return Manager{}
+}
+
+// WorkloadOf returns the built-in workload to scale to 0 to stop the Pod for good, such as "deployment/etcd", or "" if
+// there is none. A Deployment would revert the scaling of its ReplicaSet, whose name is the Deployment's plus a hash.
+func WorkloadOf(pod *corev1.Pod) string {
+	owner := metav1.GetControllerOf(pod)
+	if owner == nil || owner.APIVersion != appsv1.SchemeGroupVersion.String() {
+		return ""
+	}
+	deployment, hashed := strings.CutSuffix(owner.Name, "-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
+	switch {
+	case owner.Kind == "ReplicaSet" && hashed:
+		return "deployment/" + deployment
+	case owner.Kind == "ReplicaSet", owner.Kind == "StatefulSet":
+		return strings.ToLower(owner.Kind) + "/" + owner.Name
+	default:
+		return ""
+	}
 }

@@ -142,11 +142,7 @@ func (a *adopter) stopByHand(t v1alpha1.TakeOverStatus) string {
 	if len(a.old.pods) == 0 {
 		return members + ". On a kubeadm host, move etcd.yaml out of /etc/kubernetes/manifests"
 	}
-	command := fmt.Sprintf("kubectl -n %s delete pod --grace-period=1", a.cluster.Namespace)
-	for _, pod := range a.old.pods {
-		command += " " + pod.Name
-	}
-	return members + ": " + command
+	return members + ": " + importer.StopCommand(a.old.pods)
 }
 
 // warnings are those of the status, and those about the source's workload, which the operator cannot read.

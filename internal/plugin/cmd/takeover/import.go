@@ -33,7 +33,7 @@ func NewImportCommand(p *cli.Plugin) *cobra.Command {
 		Long: "Read a StatefulSet that runs etcd, and print an EtcdCluster that can take over its data. Comments\n" +
 			"list the settings that were not translated. This command changes nothing and prints no credentials.\n" +
 			"Apply the manifest, and then run kubectl quorate adopt.\n\n" +
-			"If the members are Pods without a StatefulSet, as with some operators, name their Service or one of them.",
+			"If a Deployment or an operator runs the members without a StatefulSet, name their Service or one of them.",
 		Example: "  kubectl quorate import etcd -n shop > etcd.yaml\n" +
 			"  kubectl quorate import service/etcd-client -n shop > etcd.yaml",
 		Args: cobra.ExactArgs(1),

@@ -218,7 +218,7 @@ func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 	case seeding.StartsBehindLock(c):
 		return
 	case len(takeovers.SourceOf(c).Answering) > 0:
-		askToStop(w, time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
+		askToStop(w, time.Time{}, "It has come back after the switch: if it has an alarm, do not disarm it")
 	case len(takeovers.SourceOf(c).Unproven) > 0 && c.Now.Sub(takeovers.SourceOf(c).SilentSince) < drainTime:
 		awaitDrain(w) // it may have come back and been stopped again
 	default:
