@@ -33,9 +33,11 @@ spec:
     metadata: {labels: {app: store}}
     spec:
       volumes: [{name: data, %[3]s}]
+      securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: etcd
           image: %[2]s
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /data}]
           command:
             - etcd

@@ -26,8 +26,6 @@ cluster:
     access: {users: [{namespaces: ["{{ .Release.Namespace }}"], allRights: true}]}
 archives:
   a: {spec: {destination: {volume: {claimName: archive}}, encryption: {identitySecret: {name: comes-late}}}}
-users:
-  app: {spec: {allRights: true}}
 `
 
 func TestClusterChart_ProtectedClusterOutlivesItsRelease(t *testing.T) {
@@ -45,18 +43,19 @@ func TestClusterChart_ProtectedClusterOutlivesItsRelease(t *testing.T) {
 	c.members = w.Members(c.key)
 	t.Cleanup(c.members.Close)
 
-	sh.run("! "+install+" --rollback-on-failure --timeout=10s", "has been uninstalled")
+	const withUser = " --set users.app.spec.allRights=true"
+	sh.run("! "+install+withUser+" --rollback-on-failure --timeout=10s", "has been uninstalled")
 	w.chartObjectsAre("demo")
 	identity, err := age.GenerateX25519Identity()
 	w.must(err)
 	w.secret("comes-late", map[string]string{"identity": identity.String()})
-	sh.run(install)
+	sh.run(install + withUser)
 	w.chartObjectsAre("demo demo-a demo-app")
 	c.ready()
 	w.archiveIs("demo-a", v1alpha1.ConditionReady)
 	written := c.fill()
 
-	sh.run(install + " --set users.app=null")
+	sh.run(install)
 	w.chartObjectsAre("demo demo-a")
 
 	sh.run(helm+" uninstall shop", "kept due to the resource policy")
