@@ -266,7 +266,7 @@ func (a *adopter) rolledBack() string {
 
 // rollbackHint says how to return to the source.
 func (a *adopter) rollbackHint() string {
-	if a.old.ephemeral() {
+	if a.old.ephemeral() || slices.Contains(importer.PodWarnings(a.old.pods), importer.NoRollback) {
 		return "There can be no rollback, because the source kept its data in its Pods."
 	}
 	return "To roll back, which loses any writes that the new cluster has accepted:\n  " + a.command() + " --rollback"

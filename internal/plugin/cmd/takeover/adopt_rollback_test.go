@@ -244,4 +244,6 @@ func TestBarePods_ImportAndPlanNameController(t *testing.T) {
 	}
 	said, _ := m.run("no\n", func(c *v1alpha1.EtcdCluster) { tried(c); c.Spec.ClientService.Aliases = []string{"topo"} })
 	m.expectText(said.String(), "Service topo (managed by the controller of Lockserver global)", "delete pod --grace-period=1 topo-a")
+	said, _ = m.run("", switched)
+	m.expectText(said.String(), "There can be no rollback") // the Pod has no volume
 }
