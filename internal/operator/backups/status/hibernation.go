@@ -34,7 +34,7 @@ func (v archiveView) hibernatedLog(s *v1alpha1.EtcdArchiveStatus) verdict {
 	}, last.Reason)
 	switch {
 	case r.Received > r.Revision && r.FailsToStore():
-		return v.leftUnstored(v1alpha1.ReasonNotStored, v.unstoredWrites(s), v.Stopped)
+		return v.leftUnstored(v.unstoredWrites(s), v.Stopped)
 	case healthy && s.NewestSnapshot != nil: // spec.snapshots was removed since
 		return snapshotKept(s.NewestSnapshot.Time.Time)
 	case healthy:
@@ -42,9 +42,9 @@ func (v archiveView) hibernatedLog(s *v1alpha1.EtcdArchiveStatus) verdict {
 	case !failing:
 		return no(reasons.Note(v1alpha1.ReasonStarting, v.unstoredWrites(s)+". Backups start when it wakes up"))
 	case v.Stopped != nil && !v.Stopped.MayBeOfCluster():
-		return v.leftUnstored(v1alpha1.ReasonNotStored, v.unstoredWrites(s), v.Stopped)
+		return v.leftUnstored(v.unstoredWrites(s), v.Stopped)
 	default:
-		return v.leftUnstored(v1alpha1.ReasonNotStored, v.unstoredWrites(s), nil)
+		return v.leftUnstored(v.unstoredWrites(s), nil)
 	}
 }
 
@@ -79,12 +79,12 @@ func (v archiveView) hibernatedSnapshots() verdict {
 	failed := f != nil && (!f.MayBeOfCluster() || f.At.Before(v.StoppedAt().Add(-backups.MaxSkew)))
 	switch {
 	case r == nil && failed:
-		return v.leftUnstored(v1alpha1.ReasonNotStored, asleep+"none of its writes are backed up", f)
+		return v.leftUnstored(asleep+"none of its writes are backed up", f)
 	case r == nil:
 		return no(reasons.Note(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first "+
 			"one is taken when it wakes up"))
 	case !healthy && failed:
-		return v.leftUnstored(v1alpha1.ReasonNotStored, afterSnapshot(r.Until), f)
+		return v.leftUnstored(afterSnapshot(r.Until), f)
 	case !healthy && v.StoppedAt().After(v.Schedule.Due.Add(patience)):
 		// Nothing may have failed: the snapshot can fall due during a hibernation, and a wake can be too short for it.
 		what := afterSnapshot(r.Until) + ", because it stopped before an overdue snapshot was taken"
@@ -104,7 +104,8 @@ func afterSnapshot(at time.Time) string {
 }
 
 // leftUnstored is the verdict on an archive that was failing when its cluster stopped. The failure may be nil.
-func (v archiveView) leftUnstored(reason, what string, f *backups.Failure) verdict {
+func (v archiveView) leftUnstored(what string, f *backups.Failure) verdict {
+	const reason = v1alpha1.ReasonNotStored
 	what += ", because backups were failing when it stopped"
 	wake := reasons.WakeToBackUp.With(v.Object.Spec.ClusterName)
 	if f == nil {
