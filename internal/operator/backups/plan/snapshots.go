@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
@@ -44,9 +43,7 @@ func (d *Archive) extraSnapshot(seen *backups.Archive) *batchv1.Job {
 // is when the newest snapshot has lost its key, or when a key was added that may be the one that older ones need.
 func keyChange(seen *backups.Archive) string {
 	a := seen.Object
-	asked := slices.ContainsFunc(a.Status.Waits, func(w v1alpha1.Wait) bool {
-		return w.Reason == reasons.KeyMissing.Reason
-	})
+	asked := backups.RememberedBy(a).KeyMissing
 	switch s := a.Status.NewestSnapshot; {
 	case s != nil && seen.Secrets.LackAll(s.KeyIDs):
 		return fmt.Sprint(seen.Secrets.KeyIDs, s.Time.Unix())

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
 // rivalry returns the problem if the folder holds another lineage that a restore of the newest state could mean.
@@ -48,9 +49,9 @@ func (v archiveView) rivalry() reasons.Problems {
 
 // lastRivalry keeps the problem of a cluster while its archiver does not report.
 func lastRivalry(a *v1alpha1.EtcdArchive, id string) reasons.Problems {
-	for _, w := range a.Status.Waits {
-		if reasons.OfHistories(w) && reasons.OfWait(w).MayBeAbout(id) {
-			return reasons.Problems{reasons.OfWait(w)}
+	for _, p := range backups.RememberedBy(a).OtherLineages {
+		if p.MayBeAbout(id) {
+			return reasons.Problems{p}
 		}
 	}
 	return nil
