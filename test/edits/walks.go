@@ -28,9 +28,31 @@ type Walk struct {
 	RevertOnly bool     `json:"revertOnly"`
 }
 
-// Walks returns all walks.
-func Walks() (all []Walk, err error) {
-	return all, yaml.UnmarshalStrict(walks, &all)
+// Walks returns all walks, with the fields of walks.yaml and PodFields.
+func Walks() ([]Walk, error) {
+	var all []Walk
+	if err := yaml.UnmarshalStrict(walks, &all); err != nil {
+		return nil, err
+	}
+	for name, field := range PodFields {
+		var values []any
+		if err := yaml.UnmarshalStrict([]byte(field.WalkValues), &values); err != nil {
+			return nil, fmt.Errorf("the WalkValues of %s in PodFields: %w", name, err)
+		}
+		if len(values) != 2 {
+			return nil, fmt.Errorf("%s needs two WalkValues in PodFields", name)
+		}
+		walk := "everyday"
+		if field.Unscheduled {
+			walk = "unscheduled"
+		}
+		i := slices.IndexFunc(all, func(w Walk) bool { return w.Name == walk })
+		if i < 0 {
+			return nil, fmt.Errorf("walks.yaml has no walk %q", walk)
+		}
+		all[i].Fields["c.podTemplate.spec."+name] = [2]any(values)
+	}
+	return all, nil
 }
 
 var kinds = map[byte]string{'c': "EtcdCluster", 'u': "EtcdUser", 'a': "EtcdArchive"}

@@ -3,6 +3,8 @@
 # A walk has three manifests: "base", and base with the first or the second values of all "fields". A path starts with
 # the name of its object, whose first letter is the kind: c(luster), u(ser), a(rchive). null leaves a field out, and NS
 # is the namespace. The ServiceAccounts sa-1 to sa-4 and the PVC store exist.
+#
+# The fields of podTemplate.spec are in pod_fields.go. They join the walks "everyday" and "unscheduled".
 
 - name: everyday
   base:
@@ -57,19 +59,6 @@
     c.networkPolicy.monitoring: [[{podSelector: {matchLabels: {app: mo1}}}], [{namespaceSelector: {}}]]
     c.podTemplate.metadata.annotations: [{pa1: x}, {pa2: x}]
     c.podTemplate.metadata.labels: [{pl1: x}, {pl2: x}]
-    c.podTemplate.spec.affinity:
-      - {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: af1, operator: Exists}]}}]}}
-      - {podAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, podAffinityTerm: {topologyKey: af2}}]}}
-    c.podTemplate.spec.env: [[{name: PE1, value: "1"}], [{name: PE2, value: "1"}]]
-    c.podTemplate.spec.nodeSelector: [{beta.kubernetes.io/os: linux}, {kubernetes.io/os: linux}]
-    c.podTemplate.spec.resources: [{requests: {cpu: 20m}}, {requests: {memory: 120Mi}}]
-    c.podTemplate.spec.securityContext: [{supplementalGroups: [4711]}, {fsGroupChangePolicy: Always}]
-    c.podTemplate.spec.serviceAccountName: [sa-3, sa-4]
-    c.podTemplate.spec.terminationGracePeriodSeconds: [31, 32]
-    c.podTemplate.spec.tolerations: [[{key: to1, operator: Exists}], [{key: to2, operator: Exists}]]
-    c.podTemplate.spec.topologySpreadConstraints:
-      - [{topologyKey: sp1, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway}]
-      - [{topologyKey: sp2, maxSkew: 2, whenUnsatisfiable: ScheduleAnyway}]
     c.repair.after: [10m, 1h]
     c.repair.mode: [Manual, Automatic]
     c.repair.slowMembers: [Report, Avoid]
@@ -154,9 +143,6 @@
       - sha256:2222222222222222222222222222222222222222222222222222222222222222
     c.image.repository: [one.example/etcd, two.example/etcd]
     c.image.tag: [3.6.18-0, 3.6.18-1]
-    c.podTemplate.spec.priorityClassName: [NS, null]
-    c.podTemplate.spec.runtimeClassName: [NS, null]
-    c.podTemplate.spec.schedulerName: [one, two]
     c.storage.ephemeral.sizeLimit: [3Gi, 4Gi]
 
 - name: stopped

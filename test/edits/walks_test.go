@@ -108,7 +108,7 @@ func TestWalks_CoverEveryField(t *testing.T) {
 		case slices.ContainsFunc(listed, func(exception string) bool { return below(field, exception) }):
 			counts["listed in the manual"]++
 		default:
-			t.Errorf("%s has no values in walks.yaml. If a revert cannot undo it, list it in docs/operate/gitops.md", field)
+			t.Errorf("%s has no values in walks.yaml or pod_fields.go. If a revert cannot undo it, list it in docs/operate/gitops.md", field)
 		}
 	}
 	t.Log(len(fields), "fields:", counts)

@@ -3,6 +3,7 @@ package resources
 import (
 	"errors"
 	"io/fs"
+	"os"
 	"reflect"
 	"regexp"
 	"slices"
@@ -19,81 +20,27 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/plugin/importer"
+	"github.com/quorate/quorate/test/edits"
 )
-
-// podField says who else takes a field of podTemplate.spec. By default, every helper Pod and the importer do.
-type podField struct {
-	// value is valid and not the default, in YAML.
-	value string
-	// lacking are the Pods of everyPod that do not take it, and whyLacking is the reason.
-	lacking    []string
-	whyLacking string
-	// whyNotImported is why kubectl quorate import does not copy it from a StatefulSet.
-	whyNotImported string
-}
-
-var (
-	// boundHelpers bypass the scheduler, and pluginHelpers only run while a plugin command does.
-	boundHelpers  = []string{"an inspection", "a holder"}
-	pluginHelpers = []string{"a listing", "a reader", "a relay"}
-	// smallHelpers are those that placeLikeMember does not apply to.
-	smallHelpers = slices.Concat(boundHelpers, pluginHelpers, []string{"an archiver"})
-	allHelpers   = slices.Concat(smallHelpers, []string{"a salvage", "a restore", "a takeover", "a restore test", "a backup"})
-	// placeholder is placed like a member in every respect but its priority.
-	placeholder = []string{"a placeholder"}
-)
-
-// everyPodField must list each field of v1alpha1.PodSpec.
-var everyPodField = map[string]podField{
-	"resources": {
-		value: "{limits: {memory: 3Gi}}", lacking: []string{"a relay"}, whyLacking: "it only forwards connections",
-	},
-	"nodeSelector":     {value: "{pool: a}"},
-	"tolerations":      {value: "[{key: a, operator: Exists}]"},
-	"runtimeClassName": {value: "other"},
-	"affinity": {
-		value: "{nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " +
-			"{nodeSelectorTerms: [{matchExpressions: [{key: pool, operator: Exists}]}]}}}",
-		lacking: slices.Concat(boundHelpers, pluginHelpers), whyLacking: "they decide the place of no volume",
-	},
-	"priorityClassName": {
-		value: "high", lacking: slices.Concat(smallHelpers, placeholder),
-		whyLacking: "only a Pod that does the work of a restore or a snapshot may evict others, as a member does",
-	},
-	"schedulerName": {
-		value: "other", lacking: smallHelpers,
-		whyLacking: "they are not placed like a member",
-	},
-	"topologySpreadConstraints": {
-		value:   "[{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]",
-		lacking: allHelpers, whyLacking: "it could leave no node for a Pod that runs alongside all members",
-	},
-	"terminationGracePeriodSeconds": {
-		value: "90", lacking: slices.Concat(allHelpers, placeholder), whyLacking: "it is the time for etcd to stop",
-	},
-	"env": {
-		value: "[{name: GOGC, value: '50'}]", lacking: slices.Concat(allHelpers, placeholder), whyLacking: "they take helperPods.env",
-		whyNotImported: "etcd's variables become options, and others may belong to the source's scripts",
-	},
-	"serviceAccountName": {value: "etcd", whyNotImported: "the source's ServiceAccount is deleted with its chart"},
-	"securityContext":    {value: "{runAsUser: 4242}", whyNotImported: "it is meant for the source's image"},
-}
 
 func TestPodFields_AllAreListed(t *testing.T) {
 	var fields []string
 	for field := range reflect.TypeFor[v1alpha1.PodSpec]().Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		fields = append(fields, name)
-		if everyPodField[name].value == "" {
-			t.Errorf("podTemplate.spec.%s is new: add it to everyPodField, and see \"A Pod field\" in docs/develop/adding.md", name)
+		if edits.PodFields[name].Value == "" {
+			t.Errorf("podTemplate.spec.%s is new: add it to edits.PodFields, and see \"A Pod field\" in docs/develop/adding.md", name)
 		}
 	}
-	for name, field := range everyPodField {
+	for name, field := range edits.PodFields {
 		if !slices.Contains(fields, name) {
-			t.Errorf("podTemplate.spec.%s does not exist: remove it from everyPodField", name)
+			t.Errorf("podTemplate.spec.%s does not exist: remove it from edits.PodFields", name)
 		}
-		if len(field.lacking) > 0 && field.whyLacking == "" {
-			t.Errorf("everyPodField does not say why some Pods lack %s", name)
+		if field.SameAsUnset == nil {
+			t.Errorf("edits.PodFields does not say which values of %s mean the same as an unset field", name)
+		}
+		if len(field.Lacking) > 0 && field.WhyLacking == "" {
+			t.Errorf("edits.PodFields does not say why some Pods lack %s", name)
 		}
 	}
 }
@@ -110,15 +57,15 @@ func setField(t *testing.T, name, value string, objects ...any) {
 
 func TestPodFields_ReachHelperPods(t *testing.T) {
 	without := everyPod(spectest.Observed(spectest.Cluster()))
-	for name, field := range everyPodField {
+	for name, field := range edits.PodFields {
 		var spec v1alpha1.PodSpec
-		setField(t, name, field.value, &spec)
+		setField(t, name, field.Value, &spec)
 		for pod, with := range everyPod(spectest.Observed(spectest.Cluster(spectest.PodSpec(spec)))) {
-			switch takes, lacks := !equality.Semantic.DeepEqual(with, without[pod]), slices.Contains(field.lacking, pod); {
+			switch takes, lacks := !equality.Semantic.DeepEqual(with, without[pod]), slices.Contains(field.Lacking, pod); {
 			case !takes && !lacks:
-				t.Errorf("%s does not take %s: copy it in jobs/helper_pod.go, or say in everyPodField why not", pod, name)
+				t.Errorf("%s does not take %s: copy it in jobs/helper_pod.go, or say in edits.PodFields why not", pod, name)
 			case takes && lacks:
-				t.Errorf("%s takes %s, although everyPodField says that it does not", pod, name)
+				t.Errorf("%s takes %s, although edits.PodFields says that it does not", pod, name)
 			}
 		}
 	}
@@ -146,15 +93,15 @@ func importWith(t *testing.T, name, value string) (spec v1alpha1.PodSpec, manife
 }
 
 func TestPodFields_AreImported(t *testing.T) {
-	for name, field := range everyPodField {
+	for name, field := range edits.PodFields {
 		var given v1alpha1.PodSpec
-		setField(t, name, field.value, &given)
-		got, manifest := importWith(t, name, field.value)
+		setField(t, name, field.Value, &given)
+		got, manifest := importWith(t, name, field.Value)
 		switch copied := equality.Semantic.DeepEqual(got, given); {
-		case !copied && field.whyNotImported == "":
-			t.Errorf("the importer drops %s: copy it in importer/pod.go, or say in everyPodField why not", name)
-		case copied && field.whyNotImported != "":
-			t.Errorf("the importer copies %s, although everyPodField says that it does not", name)
+		case !copied && field.WhyNotImported == "":
+			t.Errorf("the importer drops %s: copy it in importer/pod.go, or say in edits.PodFields why not", name)
+		case copied && field.WhyNotImported != "":
+			t.Errorf("the importer copies %s, although edits.PodFields says that it does not", name)
 		case copied && regexp.MustCompile(`(?m)^\s*#.*\b`+name+`\b`).MatchString(manifest):
 			t.Errorf("the importer copies %s, but restOfPod in importer/pod.go still lists it:\n%s", name, manifest)
 		}
@@ -167,9 +114,26 @@ func TestPodFields_ManualDoesNotDenyThem(t *testing.T) {
 	if err != nil || denial == nil {
 		t.Fatalf("operate/policies.md does not say what cannot be added to a Pod (%v)", err)
 	}
-	for name := range everyPodField {
+	for name := range edits.PodFields {
 		if regexp.MustCompile(`\b` + name + `\b`).Match(denial) {
 			t.Errorf("podTemplate.spec.%s exists, but operate/policies.md says: %s", name, denial)
+		}
+	}
+}
+
+func TestPodFields_ChartDoesNotDenyThem(t *testing.T) {
+	text, err := os.ReadFile("../../../charts/etcd-cluster/replacements.yaml")
+	var valuesByAdvice map[string][]string
+	if err := errors.Join(err, yaml.Unmarshal(text, &valuesByAdvice)); err != nil {
+		t.Fatal(err)
+	}
+	denied := valuesByAdvice["remove it, because there is no equivalent"]
+	if len(denied) == 0 {
+		t.Fatal("replacements.yaml does not say which values have no equivalent")
+	}
+	for name := range edits.PodFields {
+		if slices.Contains(denied, name) {
+			t.Errorf("podTemplate.spec.%s exists, but charts/etcd-cluster/replacements.yaml says that it has no equivalent", name)
 		}
 	}
 }

@@ -15,43 +15,35 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/test/edits"
 )
 
 // askingForNothing are the values equivalent to unset, for each field from which Pods are rendered.
-var askingForNothing = map[string][]string{
-	"image.repository":                           {`"gcr.io/etcd-development/etcd"`},
-	"image.tag":                                  {`"v3.6.16"`},
-	"image.digest":                               nil,
-	"image.pullPolicy":                           {`"IfNotPresent"`},
-	"image.pullSecrets":                          {`[]`},
-	"etcd.quotaBackendBytes":                     nil, // its default depends on the volumes: see KeepSizes
-	"etcd.snapshotCount":                         nil,
-	"etcd.httpPort":                              nil,
-	"etcd.autoCompaction":                        nil,
-	"etcd.heartbeatInterval":                     {`"100ms"`},
-	"etcd.electionTimeout":                       {`"1s"`, `"1000ms"`},
-	"etcd.extraArgs":                             {`[]`},
-	"inheritedMetadata.labels":                   {`{}`},
-	"inheritedMetadata.annotations":              {`{}`},
-	"podTemplate.metadata.labels":                {`{}`},
-	"podTemplate.metadata.annotations":           {`{}`},
-	"podTemplate.spec.resources":                 {`{}`, `{"requests": {}, "limits": {}}`, `{"requests": {"cpu": "0.1", "memory": "100Mi"}}`},
-	"podTemplate.spec.nodeSelector":              {`{}`, `{"kubernetes.io/os": "linux"}`},
-	"podTemplate.spec.tolerations":               {`[]`},
-	"podTemplate.spec.topologySpreadConstraints": {`[]`},
-	"podTemplate.spec.priorityClassName":         nil,
-	"podTemplate.spec.schedulerName":             {`"default-scheduler"`},
-	"podTemplate.spec.serviceAccountName":        {`"default"`},
-	"podTemplate.spec.env":                       {`[]`},
-	"podTemplate.spec.runtimeClassName":          nil,
-	"podTemplate.spec.securityContext": {
-		`{}`, `{"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}, "fsGroupChangePolicy": "OnRootMismatch"}`,
-	},
-	"podTemplate.spec.terminationGracePeriodSeconds": {`30`},
-	"podTemplate.spec.affinity": {
-		`{}`, `{"nodeAffinity": {}}`, `{"podAffinity": {}, "podAntiAffinity": {}}`,
-		`{"podAntiAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": []}}`,
-	},
+var askingForNothing = withPodFields(map[string][]string{
+	"image.repository":                 {`"gcr.io/etcd-development/etcd"`},
+	"image.tag":                        {`"v3.6.16"`},
+	"image.digest":                     nil,
+	"image.pullPolicy":                 {`"IfNotPresent"`},
+	"image.pullSecrets":                {`[]`},
+	"etcd.quotaBackendBytes":           nil, // its default depends on the volumes: see KeepSizes
+	"etcd.snapshotCount":               nil,
+	"etcd.httpPort":                    nil,
+	"etcd.autoCompaction":              nil,
+	"etcd.heartbeatInterval":           {`"100ms"`},
+	"etcd.electionTimeout":             {`"1s"`, `"1000ms"`},
+	"etcd.extraArgs":                   {`[]`},
+	"inheritedMetadata.labels":         {`{}`},
+	"inheritedMetadata.annotations":    {`{}`},
+	"podTemplate.metadata.labels":      {`{}`},
+	"podTemplate.metadata.annotations": {`{}`},
+})
+
+// withPodFields adds the fields of podTemplate.spec, which edits.PodFields lists.
+func withPodFields(values map[string][]string) map[string][]string {
+	for name, field := range edits.PodFields {
+		values["podTemplate.spec."+name] = field.SameAsUnset
+	}
+	return values
 }
 
 // specWith is a cluster whose spec has the field with this value in JSON.
@@ -114,7 +106,7 @@ func TestExplicitDefaults_CoverEveryField(t *testing.T) {
 	}
 	slices.Sort(fields)
 	if diff := cmp.Diff(fields, slices.Sorted(maps.Keys(askingForNothing))); diff != "" {
-		t.Errorf("askingForNothing has other fields than the spec (-spec +test):\n%s", diff)
+		t.Errorf("askingForNothing and edits.PodFields have other fields than the spec (-spec +test):\n%s", diff)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/test/edits"
 )
 
 // specEdits are fields of the spec that take effect in the same way.
@@ -51,19 +52,10 @@ var everySpecField = []specEdits{
 		"podTemplate.metadata.labels":      "{team: a}",
 		"podTemplate.metadata.annotations": "{team: a}",
 	}},
+	{to: podFieldValues()},
+	// The affinity in edits.PodFields is about nodes. This one is about Pods.
 	{to: map[string]string{
-		"podTemplate.spec.resources":                     "{limits: {memory: 3Gi}}",
-		"podTemplate.spec.affinity":                      "{podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}",
-		"podTemplate.spec.nodeSelector":                  "{pool: a}",
-		"podTemplate.spec.tolerations":                   "[{key: a, operator: Exists}]",
-		"podTemplate.spec.topologySpreadConstraints":     "[{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]",
-		"podTemplate.spec.priorityClassName":             "high",
-		"podTemplate.spec.serviceAccountName":            "etcd",
-		"podTemplate.spec.env":                           "[{name: GOGC, value: '50'}]",
-		"podTemplate.spec.schedulerName":                 "other",
-		"podTemplate.spec.runtimeClassName":              "other",
-		"podTemplate.spec.securityContext":               "{runAsUser: 4242}",
-		"podTemplate.spec.terminationGracePeriodSeconds": "90",
+		"podTemplate.spec.affinity": "{podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}",
 	}},
 	{from: "{version: 3.6.0, image: {pullSecrets: [{name: a}]}}", to: map[string]string{
 		"image.digest": "sha256:" + strings.Repeat("a", 64), "image.tag": "3.6.0-0", "image.pullSecrets.name": "b",
@@ -147,11 +139,19 @@ var everySpecField = []specEdits{
 	}},
 }
 
+func podFieldValues() map[string]string {
+	values := map[string]string{}
+	for name, field := range edits.PodFields {
+		values["podTemplate.spec."+name] = field.Value
+	}
+	return values
+}
+
 func TestSpecFields_AllAreListed(t *testing.T) {
 	fields := leafFields("", reflect.TypeFor[v1alpha1.EtcdClusterSpec]())
 	listed := map[string]bool{}
-	for _, edits := range everySpecField {
-		for path := range edits.to {
+	for _, group := range everySpecField {
+		for path := range group.to {
 			if listed[path] = true; !slices.Contains(fields, path) {
 				t.Errorf("spec.%s is not a field without subfields: remove it from everySpecField", path)
 			}
@@ -159,17 +159,17 @@ func TestSpecFields_AllAreListed(t *testing.T) {
 	}
 	for _, path := range fields {
 		if !listed[path] {
-			t.Errorf("spec.%s is new: add it to everySpecField with a valid value other than its default, "+
-				"so that TestSpecFields_ReachRunningMembers can check it", path)
+			t.Errorf("spec.%s is new: add it to everySpecField (a Pod field: to edits.PodFields) with a valid value other "+
+				"than its default, so that TestSpecFields_ReachRunningMembers can check it", path)
 		}
 	}
 }
 
 func TestSpecFields_ReachRunningMembers(t *testing.T) {
-	for _, edits := range everySpecField {
-		for path, value := range edits.to {
+	for _, group := range everySpecField {
+		for path, value := range group.to {
 			t.Run(path, func(t *testing.T) {
-				from, to := editedSpec(t, edits.from, "", ""), editedSpec(t, edits.from, path, value)
+				from, to := editedSpec(t, group.from, "", ""), editedSpec(t, group.from, path, value)
 				if equality.Semantic.DeepEqual(from, to) {
 					t.Fatalf("spec.%s is %s before the edit too: choose another value", path, value)
 				}
@@ -181,13 +181,13 @@ func TestSpecFields_ReachRunningMembers(t *testing.T) {
 				changed := !equality.Semantic.DeepEqual(running, created)
 				reached := updatesEverything(Compare(runningRecord, createdRecord), running, created)
 				switch {
-				case !changed && edits.elsewhere == "":
+				case !changed && group.elsewhere == "":
 					t.Errorf("spec.%s changes nothing in a member's Pod. If it should, use it in flags.go or pod.go. "+
 						"Otherwise list it in everySpecField under an elsewhere that says where it takes effect", path)
-				case changed && !reached && edits.uncompared == "":
+				case changed && !reached && group.uncompared == "":
 					t.Errorf("spec.%s changes the Pod of a new member, but running members never get it: add it to "+
 						"appliedSpec and applied in applied.go, and to Compare in difference.go", path)
-				case changed && edits.elsewhere != "", changed && reached && edits.uncompared != "":
+				case changed && group.elsewhere != "", changed && reached && group.uncompared != "":
 					t.Errorf("spec.%s is rolled out to the Pods: list it in everySpecField without elsewhere or uncompared", path)
 				}
 			})
