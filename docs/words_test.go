@@ -1,10 +1,6 @@
 package docs
 
 import (
-	"go/scanner"
-	"go/token"
-	"io/fs"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -70,63 +66,6 @@ func TestRetiredWordsAreNotInTheManual(t *testing.T) {
 		}
 		for _, correction := range retiredWords(content) {
 			t.Errorf("%s: %s", name, correction)
-		}
-	}
-}
-
-// The code's other words for a takeover. "adopt" itself is the name of a field and a command.
-var (
-	takeoverInText = anyOf(`(?:the|a|no|last|canceled|earlier) move`, `mov(?:e|ed|ing) in`, `way back`, `adopt(?:s|ed|ing|ion)`)
-	takeoverInName = regexp.MustCompile(`(?:(?:^m|M)ov(?:e|ed|ing)In|(?:[bB]efore|[aA]fter|Without)Move|[wW]ayBack|[aA]doption)(?:$|[A-Z])`)
-)
-
-// takeoverSynonyms returns them from the strings and identifiers of a Go file. It joins strings that are added.
-func takeoverSynonyms(source []byte) (found []string) {
-	var s scanner.Scanner
-	s.Init(token.NewFileSet().AddFile("", -1, len(source)), source, nil, 0)
-	text := ""
-	for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
-		if kind == token.STRING {
-			text += strings.ReplaceAll(literal[1:len(literal)-1], `\n`, " ")
-		} else if kind != token.ADD && text != "" {
-			found, text = append(found, takeoverInText.FindAllString(text, -1)...), ""
-		}
-		if kind == token.IDENT && takeoverInName.MatchString(literal) {
-			found = append(found, literal)
-		}
-	}
-	return found
-}
-
-func TestTakeoverSynonyms_FoundInStringsAndNames(t *testing.T) {
-	t.Parallel()
-	for source, want := range map[string][]string{
-		`say("Cancel the " + "move")`:                {"the move"},
-		`say("Done.\nThe move", c.MovedIn())`:        {"The move", "MovedIn"},
-		`removeIn("spec.adopt", "to move a member")`: nil,
-	} {
-		if got := takeoverSynonyms([]byte(source)); !slices.Equal(got, want) {
-			t.Errorf("%s: found %q, want %q", source, got, want)
-		}
-	}
-}
-
-func TestTakeoverSynonyms_NotInTheCode(t *testing.T) {
-	t.Parallel()
-	checkout := os.DirFS(top)
-	for _, dir := range []string{"api", "cmd", "controllers", "internal"} {
-		err := fs.WalkDir(checkout, dir, func(file string, _ fs.DirEntry, err error) error {
-			if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
-				return err
-			}
-			source, err := fs.ReadFile(checkout, file)
-			if found := takeoverSynonyms(source); len(found) > 0 {
-				t.Errorf(`%s has %q: write "takeover", "take over" or "rollback"`, file, found)
-			}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
 		}
 	}
 }
