@@ -3,10 +3,10 @@ module github.com/quorate/quorate/hack/tools/etcd-3.5
 
 go 1.26.0
 
-require (
-	go.etcd.io/etcd/etcdctl/v3 v3.5.37
-	go.etcd.io/etcd/etcdutl/v3 v3.5.37
-	go.etcd.io/etcd/server/v3 v3.5.37
+tool (
+	go.etcd.io/etcd/etcdctl/v3
+	go.etcd.io/etcd/etcdutl/v3
+	go.etcd.io/etcd/server/v3
 )
 
 require (
@@ -57,8 +57,11 @@ require (
 	go.etcd.io/etcd/client/pkg/v3 v3.5.37 // indirect
 	go.etcd.io/etcd/client/v2 v2.305.37 // indirect
 	go.etcd.io/etcd/client/v3 v3.5.37 // indirect
+	go.etcd.io/etcd/etcdctl/v3 v3.5.37 // indirect
+	go.etcd.io/etcd/etcdutl/v3 v3.5.37 // indirect
 	go.etcd.io/etcd/pkg/v3 v3.5.37 // indirect
 	go.etcd.io/etcd/raft/v3 v3.5.37 // indirect
+	go.etcd.io/etcd/server/v3 v3.5.37 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.1 // indirect
 	go.opentelemetry.io/contrib/instrumentation/google.golang.org/grpc/otelgrpc v0.46.0 // indirect
 	go.opentelemetry.io/otel v1.47.0 // indirect

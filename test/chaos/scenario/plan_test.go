@@ -55,7 +55,7 @@ func TestDraw_AllFaultsWithinDamageLimits(t *testing.T) {
 func TestEtcdVersions_PinnedInTools(t *testing.T) {
 	for _, version := range []string{etcd35, etcd36, etcd37} {
 		pinned, err := os.ReadFile("../../../hack/tools/etcd-" + version[:3] + "/go.mod")
-		if err != nil || !strings.Contains(string(pinned), "server/v3 v"+version+"\n") {
+		if err != nil || !strings.Contains(string(pinned), "server/v3 v"+version+" ") {
 			t.Errorf("hack/tools does not pin etcd %s (%v)", version, err)
 		}
 	}

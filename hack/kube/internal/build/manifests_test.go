@@ -96,6 +96,7 @@ func TestVersions_MatchModulePins(t *testing.T) {
 			t.Fatal(err)
 		}
 		pinned := func(line string) bool {
+			line = strings.TrimSuffix(line, "// indirect") // go mod tidy marks the module of a tool like this
 			return strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line), "require ")) == pins[module]
 		}
 		if !slices.ContainsFunc(strings.Split(string(content), "\n"), pinned) {
