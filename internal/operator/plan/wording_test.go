@@ -19,10 +19,10 @@ var update = flag.Bool("update", false, "rewrite the golden files instead of com
 
 const wordingDir = "testdata/wording"
 
-// wording is a test's golden file: the name of each case that has problems, followed by one indented line for each.
+// wording is a feature's golden file: the name of each subtest that has problems, and one indented line per problem.
 type wording map[string]string
 
-// wordings are the golden files that this run has used, by test.
+// wordings are the golden files that this run has used, by feature.
 var wordings = struct {
 	sync.Mutex
 	of map[string]wording
@@ -40,7 +40,7 @@ func placeOf(p reasons.Problem) string {
 	}
 }
 
-// checkWording compares the whole text of a case's problems with the test's golden file. This tells apart the cases
+// checkWording compares the whole text of a case's problems with the feature's golden file. This tells apart the cases
 // whose problems differ only in their words. Call it once in each subtest.
 func checkWording(t *testing.T, problems reasons.Problems) {
 	t.Helper()
@@ -52,25 +52,33 @@ func checkWording(t *testing.T, problems reasons.Problems) {
 		}
 		lines.WriteString("\t" + placeOf(p) + " " + strings.ReplaceAll(line, "\n", `\n`) + "\n")
 	}
-	test, name, isCase := strings.Cut(t.Name(), "/")
+	name := t.Name()
+	test, _, isCase := strings.Cut(name, "/")
 	if !isCase {
 		t.Fatal("checkWording needs a subtest")
 	}
+	feature := featureOf(test)
 	wordings.Lock()
 	defer wordings.Unlock()
-	if wordings.of[test] == nil {
-		wordings.of[test] = readWording(t, test)
+	if wordings.of[feature] == nil {
+		wordings.of[feature] = readWording(t, feature)
 	}
-	golden := wordings.of[test]
+	golden := wordings.of[feature]
 	if *update {
 		golden[name] = lines.String()
 	} else if got := lines.String(); got != golden[name] {
 		t.Errorf("the problems differ from %s; if that is intended, run the test with -update\nwant\n%sgot\n%s",
-			wordingFile(test), golden[name], got)
+			wordingFile(feature), golden[name], got)
 	}
 }
 
-func wordingFile(test string) string { return filepath.Join(wordingDir, test+".txt") }
+// featureOf returns "scale" for TestScale_Learner.
+func featureOf(test string) string {
+	feature, _, _ := strings.Cut(strings.TrimPrefix(test, "Test"), "_")
+	return strings.ToLower(feature)
+}
+
+func wordingFile(feature string) string { return filepath.Join(wordingDir, feature+".txt") }
 
 // updatesAll reports whether this run updates every case, so that it can drop those that no longer exist.
 func updatesAll() bool {
@@ -79,13 +87,13 @@ func updatesAll() bool {
 	})
 }
 
-func readWording(t *testing.T, test string) wording {
+func readWording(t *testing.T, feature string) wording {
 	t.Helper()
 	golden, name := wording{}, ""
 	if updatesAll() {
 		return golden
 	}
-	text, err := os.ReadFile(wordingFile(test))
+	text, err := os.ReadFile(wordingFile(feature))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
 	}
@@ -99,7 +107,7 @@ func readWording(t *testing.T, test string) wording {
 	return golden
 }
 
-// writeWordings rewrites the golden files. A test without any problems has none.
+// writeWordings rewrites the golden files. A feature without any problems has none.
 func writeWordings() error {
 	if updatesAll() {
 		if err := os.RemoveAll(wordingDir); err != nil {
@@ -107,7 +115,7 @@ func writeWordings() error {
 		}
 	}
 	errs := []error{os.MkdirAll(wordingDir, 0o750)}
-	for test, golden := range wordings.of {
+	for feature, golden := range wordings.of {
 		var text []byte
 		for _, name := range slices.Sorted(maps.Keys(golden)) {
 			if golden[name] != "" {
@@ -115,9 +123,9 @@ func writeWordings() error {
 			}
 		}
 		if len(text) == 0 {
-			errs = append(errs, os.RemoveAll(wordingFile(test)))
+			errs = append(errs, os.RemoveAll(wordingFile(feature)))
 		} else {
-			errs = append(errs, os.WriteFile(wordingFile(test), text, 0o600))
+			errs = append(errs, os.WriteFile(wordingFile(feature), text, 0o600))
 		}
 	}
 	return errors.Join(errs...)
