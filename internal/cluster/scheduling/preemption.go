@@ -21,9 +21,20 @@ func (nodes Nodes) HostsNextTo(r Request, neighbors []Neighbor) []string {
 	for _, n := range neighbors {
 		placed[n.Node]++
 		left.reserve(n.Node, n.Request.Resources)
+		left.withdrawTolerations(n.Request.Tolerations, r.Tolerations)
 		r.Separation = slices.Concat(r.Separation, n.Request.keeping(member.IsAntiAffinity).Separation)
 	}
 	return left.Hosts(r, placed)
+}
+
+// withdrawTolerations closes the nodes that a neighbor's template tolerates, and the new Pod's does not. The nodes'
+// states assume all tolerations of the running Pods, because admission may have added some.
+func (nodes Nodes) withdrawTolerations(old, kept []corev1.Toleration) {
+	for i, n := range nodes {
+		if losesToleration(n.Node, old, kept) {
+			nodes[i].State.Repels = true
+		}
+	}
 }
 
 // reserve replaces the named node with a copy that can allocate that much less.

@@ -30,8 +30,17 @@ func (nodes Nodes) keepsDistance(r Request, rule corev1.TopologySpreadConstraint
 	}
 }
 
-// compares reports whether the rule counts the node's domain. By default, that includes nodes that are down.
+// compares reports whether the rule counts the node and its members. An anti-affinity counts every node. A spread
+// constraint counts none that lacks the key of any constraint, and by default also counts nodes that are down.
 func (r Request) compares(rule corev1.TopologySpreadConstraint, n Node) bool {
+	if member.IsAntiAffinity(rule) {
+		return true
+	}
+	for _, other := range r.Separation {
+		if _, labeled := n.Labels[other.TopologyKey]; !labeled && !member.IsAntiAffinity(other) {
+			return false
+		}
+	}
 	honorsAffinity := ptr.Deref(rule.NodeAffinityPolicy, "") != corev1.NodeInclusionPolicyIgnore
 	honorsTaints := ptr.Deref(rule.NodeTaintsPolicy, "") == corev1.NodeInclusionPolicyHonor
 	return (!honorsAffinity || r.matches(n)) && (!honorsTaints || takesPods(n))
