@@ -96,9 +96,9 @@ func (s *scaling) scaleUp() {
 // nodeTemplate is the node that an autoscaler would get in the zone.
 func nodeTemplate(zone string) *corev1.Node {
 	const name = "a-new-node"
-	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{
-		Name: name, Labels: map[string]string{corev1.LabelHostname: name, corev1.LabelTopologyZone: zone, zoneLabel: zone},
-	}}
+	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
+		corev1.LabelHostname: name, corev1.LabelOSStable: "linux", corev1.LabelTopologyZone: zone, zoneLabel: zone,
+	}}}
 }
 
 func (s *scaling) deleteUnreadyNodes() {

@@ -138,7 +138,9 @@ func (k *kube) deleteNode(name string) {
 func (k *kube) addNode(name string) {
 	k.nodes = append(k.nodes, name)
 	must(k.world.store.create(&corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name}},
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
+			corev1.LabelHostname: name, corev1.LabelOSStable: "linux",
+		}},
 		Status: corev1.NodeStatus{Allocatable: corev1.ResourceList{
 			corev1.ResourceCPU: cpuOf(name), corev1.ResourceMemory: resource.MustParse("32Gi"),
 		}},
@@ -177,11 +179,6 @@ func (k *kube) cordon(name string, on bool) {
 	k.world.log("an administrator cordons %s: %t", name, on)
 	node.Spec.Unschedulable = on
 	k.world.store.put(node)
-}
-
-func (k *kube) schedulable(name string) bool {
-	node := k.node(name)
-	return node != nil && !k.down[name] && !node.Spec.Unschedulable && !outOfService(node)
 }
 
 // powerOff kills everything on the node at once.
