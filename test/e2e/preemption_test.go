@@ -1,0 +1,106 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/test/verdict"
+)
+
+// Three ephemeral members share a node, where an autoscaler leaves them. One edit adds the production sample's
+// PriorityClass and required zones. A new member with that class would preempt all voters, and their data with them.
+// Each local node is a zone. The test cordons two, so it does not run in parallel.
+func TestPreemption_ClassAndZonesInOneEditSpareEphemeralVoters(t *testing.T) {
+	w := newWorld(t)
+	w.localOnly()
+	class := w.createPriorityClass()
+	otherZones := strings.Fields(w.kubectl("get", "nodes", "-o=jsonpath={.items[1:].metadata.name}"))
+	for _, node := range otherZones {
+		w.cordon(node)
+	}
+	c := w.create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) {
+		s.Storage = v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}}
+	}))
+	formed := c.ready()
+	voters, writing := c.incarnations(), c.write()
+
+	c.edit(template(func(t *v1alpha1.PodTemplate) {
+		t.Spec = &v1alpha1.PodSpec{PriorityClassName: &class, TopologySpreadConstraints: []corev1.TopologySpreadConstraint{
+			{TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, MinDomains: new(int32(3)), WhenUnsatisfiable: corev1.DoNotSchedule},
+		}}
+	}))
+	c.awaitUnschedulable("demo-3")
+	c.reports("topology spread constraints")
+	c.advises(reasons.PriorityClassHeld, "Add a node")
+	writing.continues()
+	for name, before := range voters {
+		if pod := c.pod(name); pod.UID != before.pod || pod.DeletionTimestamp != nil {
+			verdict.Broken(t, "%s was stopped, although no node has room for its successor", name)
+		}
+	}
+
+	for _, node := range otherZones {
+		w.open(node)
+	}
+	for _, m := range c.ready().Status.Members {
+		if got := c.pod(m.Name).Spec.PriorityClassName; got != class {
+			t.Errorf("%s has the PriorityClass %q, want %s", m.Name, got, class)
+		}
+	}
+	if on := c.membersByNode(); len(on) != 3 {
+		t.Errorf("the members run on %v, want three zones", slices.Sorted(maps.Keys(on)))
+	}
+	c.nothingPreempted()
+	c.sameCluster(formed)
+	writing.nothingLost()
+}
+
+// createPriorityClass returns the name of a new class that outranks Pods without one.
+func (w *world) createPriorityClass() string {
+	w.t.Helper()
+	class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "members-" + w.namespace}, Value: 1000}
+	w.must(w.Client.Create(w.ctx, class))
+	w.atLast("delete the PriorityClass", func(ctx context.Context) error { return w.Client.Delete(ctx, class) })
+	return class.Name
+}
+
+// awaitUnschedulable waits until the scheduler has found no node for the Pod for as long as a node takes to boot.
+func (c *cluster) awaitUnschedulable(name string) {
+	c.t.Helper()
+	c.eventually("waiting until "+name+" is unschedulable", settle, func(ctx context.Context) string {
+		c.nothingPreempted()
+		var pod corev1.Pod
+		if err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, &pod); err != nil {
+			return err.Error()
+		}
+		if !isLongUnschedulable(pod) {
+			return "the Pod is " + string(pod.Status.Phase)
+		}
+		return ""
+	})
+}
+
+// nothingPreempted stops the test if the scheduler has reported the preemption of a Pod in the namespace.
+func (c *cluster) nothingPreempted() {
+	c.t.Helper()
+	var events corev1.EventList
+	c.must(c.Client.List(c.ctx, &events, client.InNamespace(c.namespace), client.MatchingFields{"reason": "Preempted"}))
+	for _, e := range events.Items {
+		c.broken("%s: %s", e.InvolvedObject.Name, e.Message)
+	}
+	if len(events.Items) > 0 {
+		c.t.FailNow()
+	}
+}
