@@ -45,7 +45,8 @@ func Install(ctx context.Context, hack string, report *progress.Reporter, extra 
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("packages are missing: run this as root, or apt-get install %s", list)
 	}
-	apt := installer{script: filepath.Join(hack, "make", "apt-install.sh"), policy: "/usr/sbin/policy-rc.d", report: report}
+	script := filepath.Join(hack, "make", "apt-install.sh")
+	apt := installer{script: script, policy: "/usr/sbin/policy-rc.d", report: report}
 	err := report.Step("install packages "+list, func() error { return apt.install(ctx, missing) })
 	if err == nil && slices.Contains(missing, "containerd") {
 		disableService(ctx, "containerd")
