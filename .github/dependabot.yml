@@ -25,6 +25,10 @@ updates:
         update-types: [version-update:semver-major, version-update:semver-minor]
       - dependency-name: sigs.k8s.io/controller-runtime
         update-types: [version-update:semver-major, version-update:semver-minor]
+      # Newer ones link Apache Arrow.
+      - dependency-name: github.com/Azure/azure-sdk-for-go/sdk/storage/azblob
+      # Newer ones need a change to googleIdentity.
+      - dependency-name: cloud.google.com/go/auth
   # go.mod marks a tool as indirect, so each is named.
   - package-ecosystem: gomod
     directories:
