@@ -113,7 +113,7 @@ func separations() []string {
 	}
 }
 
-// rareCases are those that few seeds reach. In each, the class changes while one more detail decides about the room.
+// rareCases are those that few seeds reach. In each, the class changes while one more detail decides the answer.
 func rareCases() map[string]schedulingCase {
 	in := func(zone, pool string) drawnNode { return drawnNode{zone: zone, pool: pool} }
 	three := []drawnNode{in("a", "first"), in("b", "first"), in("c", "first")}
@@ -131,6 +131,10 @@ func rareCases() map[string]schedulingCase {
 		"the anti-affinity counts voters outside the new node selector": withSpare(
 			podTemplate{}, podTemplate{separation: antiAffinityYAML(overZones + ofCluster), nodes: "nodeSelector: {pool: second}"},
 			in("a", "second")),
+		"two low victims are preferred to one voter": {
+			zones: "abc", next: inSurgeSlot, before: podTemplate{cpuPercent: 60}, after: podTemplate{class: "high", cpuPercent: 60},
+			nodes: append(slices.Clone(three), drawnNode{zone: "a", applications: []string{"negative", "negative"}}),
+		},
 		"a node without a zone is no domain for hostnames either": withSpare(
 			podTemplate{}, podTemplate{separation: spreadYAML(overZones+mustSpread, overNodes+mustSpread)}, in("", "first")),
 	}
