@@ -38,6 +38,7 @@ func commands() []command {
 		{"keep", "build and test the next full copy, and delete expired objects", keep},
 		{"list", "list what can be restored", list},
 		{"read", "stream keys or their changes to the kubectl plugin", read},
+		{"upload", "store and check a snapshot file that the kubectl plugin sends", upload},
 		{"restore", "write the state of a revision or time to a snapshot file", restore},
 		{"restore-member", "write the data directory of a new cluster's first member", restoreMember},
 	}

@@ -38,8 +38,8 @@ func TestExamples_ObjectStorage(t *testing.T) {
 	r.required = nil
 	r.edits = append(r.edits, "shop/demo", r.namespace+"/demo",
 		`"region": "eu-central-1"`, `"region": "us-east-1", "endpoint": "`+s.outside+`"`)
-	s.requireIn("operate/copy-data.md", "Download a backup", `"region": "eu-central-1"`)
-	if printed := r.follow("operate/copy-data.md", "Download a backup"); !strings.Contains(printed, "has the 1 keys") {
+	s.requireIn("operate/download-backup.md", "Download any point in time", `"region": "eu-central-1"`)
+	if printed := r.follow("operate/download-backup.md", "Download any point in time"); !strings.Contains(printed, "has the 1 keys") {
 		t.Errorf("the snapshot does not have the cluster's key:\n%s", printed)
 	}
 

@@ -145,6 +145,7 @@ var groups = map[string]string{
 	"etcdclusters": "quorate.dev", "etcdarchives": "quorate.dev", "leases": "coordination.k8s.io",
 	"storageclasses": "storage.k8s.io", "statefulsets": "apps", "networkpolicies": "networking.k8s.io",
 	"poddisruptionbudgets": "policy", "priorityclasses": "scheduling.k8s.io", "runtimeclasses": "node.k8s.io",
+	"jobs": "batch",
 }
 
 // grant grants the permissions, in the namespace or cluster-wide.

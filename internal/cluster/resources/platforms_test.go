@@ -76,6 +76,7 @@ func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 		"a placeholder":  jobs.PlaceholderPod(observed, state.PlaceholderRequest{Member: "demo-0"}).Spec,
 		"a listing":      jobs.ArchiveList(observed.Object, observed.PodSettings, "list", restored.Restore.Archive).Spec,
 		"a reader":       jobs.ArchiveReader(observed.Object, observed.PodSettings, "read", restored.Restore.Archive).Spec,
+		"an upload":      jobs.UploadPod(observed.Object, observed.PodSettings, "upload").Spec,
 		"a relay":        jobs.UserRelay(observed.Object, observed.PodSettings, &v1alpha1.EtcdUser{}, "relay", "etcd").Spec,
 		"a takeover":     jobs.SeedPod(observed, takeover).Spec,
 		"a backup":       jobs.BackupJob(observed.Object, observed.PodSettings, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,

@@ -48,6 +48,21 @@ func ReadAuthentication(tx *bolt.Tx) (enabled, managed bool) {
 		roles != nil && roles.Get([]byte(permissions.RolePrefix+permissions.Root)) != nil
 }
 
+// CountUnmanagedUsers returns the number of users that the operator did not create. A restore keeps them.
+func CountUnmanagedUsers(tx *bolt.Tx) (count int, err error) {
+	names, roles := tx.Bucket([]byte(userBucket)), tx.Bucket([]byte(roleBucket))
+	if names == nil || roles == nil {
+		return 0, nil
+	}
+	err = names.ForEach(func(name, _ []byte) error {
+		if roles.Get([]byte(permissions.RolePrefix+string(name))) == nil {
+			count++
+		}
+		return nil
+	})
+	return count, err
+}
+
 // users are the buckets of a database that authentication uses.
 type users struct{ auth, users, roles *bolt.Bucket }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -43,6 +44,20 @@ func appliedByHelm4(c *v1alpha1.EtcdCluster) bool {
 	return slices.ContainsFunc(c.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
 		return e.Manager == "helm" && e.Operation == metav1.ManagedFieldsOperationApply
 	})
+}
+
+// WarnIfRestoreIsReverted says so if the tool that manages the cluster may revert spec.restore.
+func (p *Plugin) WarnIfRestoreIsReverted(c *v1alpha1.EtcdCluster) {
+	i := slices.IndexFunc(deployTools, func(t deployTool) bool { return t.manages(c) })
+	if i < 0 {
+		return
+	}
+	tool, when := deployTools[i], ""
+	if !tool.removesFields {
+		when = " if " + tool.manifest + " sets that field"
+	}
+	fmt.Fprintf(p.Err, "This EtcdCluster is managed by %s, which reverts spec.restore%s. A revert cancels the restore, "+
+		"so suspend syncs and upgrades until the restore has finished.\n", tool.name, when)
 }
 
 // gitWarning says what the tool that manages the cluster does with an edit of the spec. It is empty if there is none.

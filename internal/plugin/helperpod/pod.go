@@ -60,6 +60,22 @@ func Delete(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
 	return nil
 }
 
+// DeleteAndWait deletes a temporary Pod, and waits until its volumes and its room on the node are free.
+func DeleteAndWait(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
+	if err := Delete(ctx, p, pod); err != nil {
+		return err
+	}
+	const interval, timeout = cli.PollInterval / 4, 5 * time.Minute
+	err := wait.PollUntilContextTimeout(ctx, interval, timeout, true, func(ctx context.Context) (bool, error) {
+		err := p.Source.Client.Get(ctx, client.ObjectKeyFromObject(pod), &corev1.Pod{})
+		return err != nil, client.IgnoreNotFound(err)
+	})
+	if err != nil {
+		return fmt.Errorf("wait for the deletion of Pod %s: %w", pod.Name, err)
+	}
+	return nil
+}
+
 // ReportDelay prints why a temporary Pod has not started, unless that was said last. It returns an error if the Pod
 // will not start without a fix, or if its image is not pulled and another one can be tried.
 func ReportDelay(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, image Image, said *string) error {

@@ -93,8 +93,8 @@ func With(ctx context.Context, p *cli.Plugin, o Options, run func(*Session) erro
 		return err
 	}
 	defer func() { _ = client.Close() }() // every request has ended
-	s := &Session{Cluster: undo.New(client), access: a, Bar: newProgressBar(p.Err)}
-	s.Progress = s.Bar.report
+	s := &Session{Cluster: undo.New(client), access: a, Bar: NewProgressBar(p.Err)}
+	s.Progress = s.Bar.Report
 	s.Metrics = func(ctx context.Context) ([]byte, error) { return access.MetricsPage(ctx, p, a) }
 	s.Confirm = func(warning string) error {
 		s.Bar.Clear()

@@ -35,7 +35,7 @@ func TestProgressBar_DrawsOnlyOnATerminal(t *testing.T) {
 	for terminal, want := range map[bool]string{true: "\r\x1b[K", false: "Reading the archive: 50%\n"} {
 		var out strings.Builder
 		bar := &ProgressBar{out: &out, terminal: terminal, stage: undo.Reading}
-		bar.report(undo.Reading, 1<<20, 2<<20)
+		bar.Report(undo.Reading, 1<<20, 2<<20)
 		bar.Clear()
 		if got := out.String(); !strings.Contains(got, "50%") || !strings.HasSuffix(got, want) {
 			t.Errorf("with a terminal %t: printed %q", terminal, got)

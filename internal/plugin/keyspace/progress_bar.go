@@ -18,6 +18,12 @@ const (
 	lineInterval = 5 * time.Second
 )
 
+// The stages that read a local file. They count bytes.
+const (
+	Uploading     undo.Stage = "Uploading the file"
+	ComparingFile undo.Stage = "Comparing the file with the earlier upload"
+)
+
 // ProgressBar shows a bar on a terminal, and otherwise an occasional line.
 type ProgressBar struct {
 	out      io.Writer
@@ -28,12 +34,14 @@ type ProgressBar struct {
 	next time.Time
 }
 
-func newProgressBar(out io.Writer) *ProgressBar {
+// NewProgressBar returns a bar that shows nothing until the first report.
+func NewProgressBar(out io.Writer) *ProgressBar {
 	file, isFile := out.(*os.File)
 	return &ProgressBar{out: out, terminal: isFile && term.IsTerminal(int(file.Fd()))}
 }
 
-func (p *ProgressBar) report(stage undo.Stage, done, total int64) {
+// Report shows how much of a stage is done. A total of 0 is unknown.
+func (p *ProgressBar) Report(stage undo.Stage, done, total int64) {
 	if stage != p.stage {
 		p.Clear()
 		p.stage, p.next = stage, time.Now()
@@ -62,9 +70,10 @@ func (p *ProgressBar) draw(done, total int64) {
 		done = min(done, total)
 	}
 	if p.bar == nil {
+		countsBytes := p.stage == undo.Reading || p.stage == Uploading || p.stage == ComparingFile
 		options := []progressbar.Option{
 			progressbar.OptionSetWriter(p.out), progressbar.OptionSetDescription(string(p.stage)),
-			progressbar.OptionShowBytes(p.stage == undo.Reading), progressbar.OptionSetWidth(20),
+			progressbar.OptionShowBytes(countsBytes), progressbar.OptionSetWidth(20),
 			progressbar.OptionSetSpinnerChangeInterval(0),
 		}
 		if p.stage != undo.Waiting {

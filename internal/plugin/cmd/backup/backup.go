@@ -53,7 +53,12 @@ func saveBackup(ctx context.Context, p *cli.Plugin, name, member, to string) err
 	save := func(etcd *clientv3.Client, from []access.Member) error {
 		return download(ctx, p, etcd, from[0].Pod.Name, to)
 	}
-	return access.WithClient(ctx, p, name, cmp.Or(member, access.AnyMember), save)
+	if err := access.WithClient(ctx, p, name, cmp.Or(member, access.AnyMember), save); err != nil {
+		return err
+	}
+	fmt.Fprintf(p.Err, "To restore it into a new cluster: kubectl quorate restore NEW-CLUSTER -n %s --file %s\n",
+		p.Namespace, quoteForShell(to))
+	return nil
 }
 
 func download(ctx context.Context, p *cli.Plugin, etcd clientv3.Maintenance, member, to string) error {

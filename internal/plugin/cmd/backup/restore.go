@@ -24,6 +24,7 @@ import (
 type restoreOptions struct {
 	cli.ChangeOptions
 	archive, time, backup, lineage string
+	file                           string
 	revision                       int64
 	inPlace                        bool
 	leasedKeys                     *v1alpha1.LeasedKeys
@@ -39,28 +40,40 @@ type restoreOptions struct {
 func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
-		Use:   "restore NEW-CLUSTER [--archive ARCHIVE]",
+		Use:   "restore NEW-CLUSTER [--archive ARCHIVE | --file FILE]",
 		Short: "Restore a backup into a new cluster, or roll a cluster back",
 		Long: "Create a new cluster from an EtcdArchive, at the latest state or an earlier point in time. It\n" +
 			"copies the spec of the original cluster if that still exists. With --in-place, it replaces the data of\n" +
 			"an existing cluster instead. It then lists the locks that would change their holder, and asks first.\n\n" +
 			"It first checks that the archive has the state, and creates no cluster if not. It refuses the name of a\n" +
-			"deleted cluster whose volumes are still there. A time without a zone is in your local zone.",
+			"deleted cluster whose volumes are still there. A time without a zone is in your local zone.\n\n" +
+			"With --file, restore a local snapshot instead. The file is uploaded to a temporary PVC and checked there.\n" +
+			"A new cluster gets default settings, and --in-place requires --leased-keys. After an interruption, repeat\n" +
+			"the command: it continues, and does not restore twice.",
 		Example: `  kubectl quorate restore demo2 --archive demo --time "5m ago"` + "\n" +
 			`  kubectl quorate restore demo2 --archive demo --time "2026-01-31 12:00 UTC"` + "\n" +
-			`  kubectl quorate restore demo --archive demo --time "5m ago" --in-place --leased-keys drop`,
+			`  kubectl quorate restore demo --archive demo --time "5m ago" --in-place --leased-keys drop` + "\n" +
+			`  kubectl quorate restore demo2 --file demo.db`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := o.checkGiven(cmd.Flags().Changed); err != nil {
 				return err
 			}
 			o.command = o.formatCommand(args[0], cmd.Flags())
+			if o.file != "" {
+				return restoreFile(cmd.Context(), p, o, args[0])
+			}
 			if o.inPlace {
 				return restoreInPlace(cmd.Context(), p, o, args[0])
 			}
 			return restore(cmd.Context(), p, o, args[0])
 		},
 	}
+	o.addFlags(cmd)
+	return cmd
+}
+
+func (o *restoreOptions) addFlags(cmd *cobra.Command) {
 	o.AddFlags(cmd)
 	o.AddConfirmation(cmd)
 	cmd.Flags().BoolVar(&o.inPlace, "in-place", false, "replace the data of the existing cluster with this name")
@@ -73,9 +86,12 @@ func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 	cmd.Flags().StringVar(&o.lineage, "lineage", "", "lineage to use if the target matches several")
 	cmd.Flags().BoolVar(&o.noCheck, "no-check", false, "create the cluster without checking the archive first")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time for that check; 0 means no limit")
-	cmd.Flags().StringVar(&o.image, "image", "", "operator image for that check; defaults to the archive's or the "+
-		"operator's")
-	return cmd
+	cmd.Flags().StringVar(&o.image, "image", "", "operator image for that check or the upload; defaults to the "+
+		"archive's or the operator's")
+	cmd.Flags().StringVar(&o.file, "file", "", "local snapshot to restore; may be compressed with gzip, zstd or zip")
+	for _, flag := range []string{"archive", "time", "revision", "backup", "lineage", "no-check", "timeout"} {
+		cmd.MarkFlagsMutuallyExclusive("file", flag)
+	}
 }
 
 func restore(ctx context.Context, p *cli.Plugin, o restoreOptions, name string) error {
@@ -83,7 +99,7 @@ func restore(ctx context.Context, p *cli.Plugin, o restoreOptions, name string) 
 		return err
 	}
 	if _, err := p.Source.Cluster(ctx, p.Key(name)); err == nil {
-		return fmt.Errorf("%s already exists: choose another name, or add --in-place to replace its data", name)
+		return nameTaken(name)
 	} else if !apierrors.IsNotFound(err) {
 		return err
 	}
@@ -109,6 +125,10 @@ func restore(ctx context.Context, p *cli.Plugin, o restoreOptions, name string) 
 		return err
 	}
 	return createRestored(ctx, p, o, c)
+}
+
+func nameTaken(name string) error {
+	return fmt.Errorf("%s already exists: choose another name, or add --in-place to replace its data", name)
 }
 
 // createRestored prints the cluster, creates it, and follows the restore.

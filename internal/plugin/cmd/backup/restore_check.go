@@ -56,6 +56,9 @@ func (o restoreOptions) checkGiven(given func(flag string) bool) error {
 	if given("archive") && o.archive == "" {
 		return errors.New("--archive is empty: give it the name of an EtcdArchive")
 	}
+	if given("file") && o.file == "" {
+		return errors.New("--file is empty: give it the path of a snapshot")
+	}
 	if given("revision") && o.revision < 1 {
 		return errors.New("--revision must be 1 or more: omit it for the latest state")
 	}

@@ -21,9 +21,9 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 	if err != nil {
 		return err
 	}
-	id := ptr.Deref(c.Status.ClusterID, "")
-	if id == "" {
-		return fmt.Errorf("%s has no data to replace yet: run kubectl quorate status %[1]s", name)
+	id, err := replacedID(c)
+	if err != nil {
+		return err
 	}
 	if o.archive == "" {
 		o.archive, err = onlyArchive(ctx, p, name)
@@ -39,12 +39,9 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 	if err := previewRollback(ctx, p, o, name, to); err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
-	if err := previewVolumes(ctx, p, c); err != nil {
-		fmt.Fprintf(p.Err, "Each member needs a new volume. Whether there are enough was not checked: %v.\n", err)
-	}
-	p.WarnIfPaused(c)
+	warnOfDelays(ctx, p, o, c)
 	if !o.Yes && !o.DryRun {
-		if err := p.Confirm(ctx, rollbackQuestion(c, o.archive, to), name); err != nil {
+		if err := p.Confirm(ctx, rollbackQuestion(c, describeTarget(to)+" of EtcdArchive "+o.archive), name); err != nil {
 			return err
 		}
 	}
@@ -53,13 +50,30 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 	})
 }
 
-func rollbackQuestion(c *v1alpha1.EtcdCluster, archive string, to v1alpha1.RestoreTarget) string {
+// replacedID returns the value for spec.restore.replaces.
+func replacedID(c *v1alpha1.EtcdCluster) (string, error) {
+	id := ptr.Deref(c.Status.ClusterID, "")
+	if id == "" {
+		return "", fmt.Errorf("%s has no data to replace yet: run kubectl quorate status %[1]s", c.Name)
+	}
+	return id, nil
+}
+
+// warnOfDelays says what a rollback would have to wait for.
+func warnOfDelays(ctx context.Context, p *cli.Plugin, o restoreOptions, c *v1alpha1.EtcdCluster) {
+	if err := previewVolumes(ctx, p, o, c); err != nil {
+		fmt.Fprintf(p.Err, "Each member needs a new volume. Whether there are enough was not checked: %v.\n", err)
+	}
+	p.WarnIfPaused(c)
+}
+
+func rollbackQuestion(c *v1alpha1.EtcdCluster, target string) string {
 	stop := "All members stop, so clients get no answer until the restored cluster has started."
 	if cli.IsHibernated(c) {
 		stop = "The cluster stays hibernated."
 	}
-	return fmt.Sprintf("\n%s goes back to %s of EtcdArchive %s, and loses every later write.\n%s Its old PVCs are kept.",
-		c.Name, describeTarget(to), archive, stop)
+	return fmt.Sprintf("\n%s goes back to %s, and loses every later write.\n%s Its old PVCs are kept.",
+		c.Name, target, stop)
 }
 
 func describeTarget(to v1alpha1.RestoreTarget) string {
@@ -98,10 +112,14 @@ func previewRollback(
 		return errors.New("a former holder could get a lock back while the current one still acts on it.\n" +
 			cli.ChooseLeasedKeys)
 	}
+	printLeasedKeys(p, o)
+	return ctx.Err()
+}
+
+func printLeasedKeys(p *cli.Plugin, o restoreOptions) {
 	if ptr.Deref(o.leasedKeys, "") == v1alpha1.LeasedKeysDrop {
 		fmt.Fprintln(p.Out, "No key with a lease will be restored, as if all leases had expired.")
 	}
-	return ctx.Err()
 }
 
 func findRollback(

@@ -29,13 +29,11 @@ func rollBack(
 	if err != nil {
 		return fmt.Errorf("nothing was changed. If a field is unknown, upgrade the operator: %w", err)
 	}
-	patch, err := restorePatch(wanted, lasting(c.Spec.Restore))
+	end, err := changeRestore(c, wanted, lasting(c.Spec.Restore))
 	if err != nil {
 		return err
 	}
-	// Without the labels there is no warning about Git, to which this change returns.
-	named := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
-	end, untouched := cli.Change{Cluster: named, Spec: map[string]any{"restore": patch}}, true
+	untouched := true
 	begin.Overtakes = cli.StallOf(c)
 	begin.Done = func(c *v1alpha1.EtcdCluster) (string, bool) {
 		untouched = equality.Semantic.DeepEqual(c.Spec.Restore, wanted)
@@ -54,6 +52,13 @@ func rollBack(
 		return p.CarryOut(ctx, o, end)
 	}
 	return err
+}
+
+// changeRestore returns an edit of spec.restore. It lacks the cluster's labels, and so causes no warning about Git.
+func changeRestore(c *v1alpha1.EtcdCluster, earlier, wanted *v1alpha1.RestoreSpec) (cli.Change, error) {
+	patch, err := restorePatch(earlier, wanted)
+	named := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
+	return cli.Change{Cluster: named, Spec: map[string]any{"restore": patch}}, err
 }
 
 // keptIfEmpty leaves ifEmpty in place, so that the manifest also applies during the rollback. It does not if applying

@@ -17,7 +17,7 @@ import (
 )
 
 // previewVolumes says how many hand-made PersistentVolumes a restore in place needs, because it keeps the old ones.
-func previewVolumes(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster) error {
+func previewVolumes(ctx context.Context, p *cli.Plugin, o restoreOptions, c *v1alpha1.EtcdCluster) error {
 	class, err := storageClassOf(ctx, p, c)
 	if class == "" {
 		return err
@@ -32,7 +32,11 @@ func previewVolumes(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster)
 	}))
 	fmt.Fprintf(p.Out, "The restore needs %s with at least %s, and StorageClass %s has %d.\n",
 		state.Count(needed, "spare PersistentVolume"), &size, class, spare)
-	if spare == 0 {
+	if o.file != "" {
+		fmt.Fprintln(p.Out, "The upload needs one more, and comes first.")
+		spare--
+	}
+	if spare <= 0 {
 		fmt.Fprintln(p.Out, "No member stops until you add one.")
 	}
 	if spare < needed && needed > 1 {

@@ -12,7 +12,6 @@ var mergedPages = map[string]string{
 	"default-deny":         "network/default-deny-namespaces",
 	"deletion-protection":  "delete-and-resume/deletion-protection",
 	"disk-usage":           "space/quota-and-disk-usage",
-	"download-backup":      "copy-data/download-a-backup",
 	"drill":                "disaster/restore-drill",
 	"etcd-versions":        "upgrade/the-version-of-a-new-cluster",
 	"fail-back":            "disaster/fail-back-to-the-first-site",

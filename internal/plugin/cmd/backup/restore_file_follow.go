@@ -1,0 +1,134 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/helperpod"
+	"github.com/quorate/quorate/internal/plugin/keyspace"
+)
+
+// resume continues or cleans up what an earlier run has left. It reports whether this run repeats that one, and so must
+// not begin a restore.
+// Invariant: no file is restored again while its upload shows that the cluster has switched to it.
+func (r fileRestore) resume(ctx context.Context, name string, u upload) (isRepeat bool, err error) {
+	c, err := r.Cluster(ctx, name)
+	if apierrors.IsNotFound(err) {
+		c = r.NewCluster(name)
+	} else if err != nil {
+		return false, err
+	}
+	named := u.isNamedBy(c)
+	if named || (u.isOwnedBy(c) && u.hasSwitched(c)) {
+		if isRepeat, err = r.repeats(ctx, u); err != nil {
+			return false, err
+		}
+	}
+	switch {
+	case named && !isRepeat && !u.hasSwitched(c):
+		return false, fmt.Errorf("nothing was changed: %s is being restored from another file, or with other flags. Wait "+
+			"until that has finished. %s", name, describeCancel(c, u))
+	case r.options.DryRun:
+		fmt.Fprintf(r.Err, "An earlier command has left PVC %s. Without --dry-run, that is finished first.\n", u.name)
+		return isRepeat, nil
+	case named && isRepeat:
+		fmt.Fprintf(r.Err, "%s was already uploaded to PVC %s. Following that restore.\n", r.file.path, u.name)
+		if err := u.handOver(ctx, r.Plugin, c); err != nil {
+			return true, err
+		}
+		return true, r.follow(ctx, c, u, r.Source.Now())
+	case isRepeat:
+		fmt.Fprintf(r.Err, "%s has started with new data since %s was uploaded, so the file is not restored again. To "+
+			"see the origin of the data: %s\n", name, r.file.path, cli.CommandFor("status", c))
+	}
+	return isRepeat, r.cleanUp(ctx, c, u)
+}
+
+// repeats reports whether the upload was made for the same file and flags.
+func (r fileRestore) repeats(ctx context.Context, u upload) (bool, error) {
+	if u.Restore == nil || u.isInPlace() != r.options.inPlace || !ptr.Equal(u.Restore.LeasedKeys, r.options.leasedKeys) {
+		return false, nil
+	}
+	sum, err := r.file.copyTo(ctx, r.Plugin, io.Discard, keyspace.ComparingFile)
+	return sum == u.SHA256, err
+}
+
+// follow waits for the restore, and then cleans up. If it ends before the restore does, it says what remains.
+func (r fileRestore) follow(ctx context.Context, c *v1alpha1.EtcdCluster, u upload, since time.Time) error {
+	if r.options.NoWait {
+		r.printRemains(c, u)
+		return nil
+	}
+	latest, stall, canceled := c, cli.StallOf(c), false
+	err := r.Follow(ctx, c, since, func(now *v1alpha1.EtcdCluster) (string, bool) {
+		latest = now
+		if u.isNamedBy(now) || (u.isInPlace() && u.hasSwitched(now)) {
+			return describeRestore(now), u.hasSwitched(now) && stall.Settled(now)
+		}
+		canceled = ptr.Deref(now.Status.ObservedGeneration, 0) >= now.Generation
+		return "spec.restore no longer names the upload", canceled
+	}, stall...)
+	switch {
+	case apierrors.IsNotFound(err): // the upload is deleted with the cluster
+		return err
+	case err != nil:
+		r.printRemains(latest, u)
+		return err
+	case canceled:
+		err = fmt.Errorf("an edit of spec.restore canceled the restore, unless it had finished. To see the origin of the "+
+			"data: %s", cli.CommandFor("status", c))
+	case u.isInPlace() && !u.hasSwitched(c):
+		printFormerVolumes(r.Plugin, c)
+	}
+	return errors.Join(err, r.cleanUp(ctx, latest, u))
+}
+
+// cleanUp puts back the former spec.restore, and deletes the upload, even after an interrupt.
+// Invariant: the cluster has switched, or spec.restore does not name the upload. Otherwise a new cluster would start
+// empty.
+func (r fileRestore) cleanUp(ctx context.Context, c *v1alpha1.EtcdCluster, u upload) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), helperpod.CleanupTimeout)
+	defer cancel()
+	if u.isNamedBy(c) {
+		change, err := changeRestore(c, c.Spec.Restore, u.Former)
+		if err == nil {
+			err = r.CarryOut(ctx, cli.ChangeOptions{}, change)
+		}
+		if err != nil {
+			r.printRemains(c, u)
+			return err
+		}
+	}
+	return u.remove(ctx, r.Plugin)
+}
+
+func (r fileRestore) printRemains(c *v1alpha1.EtcdCluster, u upload) {
+	fmt.Fprintf(r.Err, "PVC %s keeps the upload for spec.restore. To follow the restore, and then clean up: %s\n", u.name,
+		strings.Replace(r.options.command, " --no-wait=true", "", 1))
+	if !u.hasSwitched(c) {
+		fmt.Fprintln(r.Err, describeCancel(c, u))
+	}
+}
+
+// describeCancel says how to cancel a restore. A new cluster must keep spec.restore, or it would start empty.
+func describeCancel(c *v1alpha1.EtcdCluster, u upload) string {
+	if !u.isInPlace() {
+		return fmt.Sprintf("To cancel it before the first member starts: kubectl delete etcdclusters.quorate.dev %s -n %s",
+			c.Name, c.Namespace)
+	}
+	change, err := changeRestore(c, u.Restore, u.Former)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprintf("To cancel it before the members stop: %s && kubectl delete pvc %s -n %s", change.Command(), u.name,
+		c.Namespace)
+}

@@ -1,0 +1,299 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/plugin/cli/clitest"
+)
+
+// forBothForms runs a test for a new cluster and for a rollback. former is the spec.restore to end with.
+func forBothForms(t *testing.T, test func(t *testing.T, newWorld func() *fileWorld, flags []string, former *v1alpha1.RestoreSpec)) {
+	t.Run("a new cluster", func(t *testing.T) {
+		test(t, func() *fileWorld { return newFileWorld(t) }, nil, nil)
+	})
+	t.Run("in place", func(t *testing.T) {
+		test(t, func() *fileWorld { return newFileWorld(t, servingCluster()) }, inPlace, servingCluster().Spec.Restore)
+	})
+}
+
+// requireFinished tolerates only what expires: a Job, and a Pod that it owns.
+func (w *fileWorld) requireFinished(former *v1alpha1.RestoreSpec, said string) {
+	w.t.Helper()
+	hasPVC := slices.ContainsFunc(w.uploadObjects(), func(o client.Object) bool {
+		_, is := o.(*corev1.PersistentVolumeClaim)
+		return is
+	})
+	if c := w.cluster(); w.restores != 1 || hasPVC || !reflect.DeepEqual(c.Spec.Restore, former) {
+		w.t.Fatalf("%d restores, a PVC is left: %t, the cluster is %+v; said:\n%s", w.restores, hasPVC, c, said)
+	}
+}
+
+func TestRestoreFile_RestoresOnceAfterAnyInterruption(t *testing.T) {
+	forBothForms(t, func(t *testing.T, newWorld func() *fileWorld, flags []string, former *v1alpha1.RestoreSpec) {
+		for _, killed := range []bool{false, true} {
+			for last, interrupted := 0, true; interrupted; last++ {
+				w, writes := newWorld(), 0
+				ctx, interrupt := context.WithCancel(t.Context())
+				w.api.Before = func(context.Context, client.WithWatch, string, client.Object) error {
+					if writes++; writes > last && killed {
+						return errors.New("the plugin was killed")
+					} else if writes > last {
+						interrupt()
+					}
+					return nil
+				}
+				said, err := w.restore(ctx, flags...)
+				interrupt()
+				interrupted, w.api.Before = writes > last, nil
+				if err != nil {
+					again, err := w.restore(t.Context(), flags...)
+					said += "\n" + again
+					w.must(err)
+				}
+				w.requireFinished(former, fmt.Sprintf("(killed: %t, after %d writes)\n%s", killed, last, said))
+				if left := w.uploadObjects(); !killed && len(left) > 0 {
+					t.Errorf("%T is left after %d writes", left[0], last)
+				}
+			}
+		}
+	})
+}
+
+func TestRestoreFile_UploadExpiresUntilItIsNamed(t *testing.T) {
+	forBothForms(t, func(t *testing.T, newWorld func() *fileWorld, flags []string, former *v1alpha1.RestoreSpec) {
+		w := newWorld()
+		w.stalled = true
+		var atRequest []client.Object
+		w.api.Before = func(_ context.Context, _ client.WithWatch, _ string, obj client.Object) error {
+			if _, is := obj.(*v1alpha1.EtcdCluster); is {
+				atRequest = w.uploadObjects()
+			}
+			return nil
+		}
+		said, err := w.restore(t.Context(), append([]string{"--no-wait"}, flags...)...)
+		if err != nil || len(atRequest) != 2 {
+			t.Fatalf("%d objects existed at the request, want the PVC and the Job; said:\n%s", len(atRequest), said)
+		}
+		pvc, timer := atRequest[0], atRequest[1].(*batchv1.Job)
+		if pvc.GetOwnerReferences()[0].UID != timer.UID || timer.Spec.TTLSecondsAfterFinished == nil {
+			t.Errorf("before the request, the owners are %v", pvc.GetOwnerReferences())
+		}
+		for _, obj := range []client.Object{pvc, timer, w.ran[0]} {
+			if _, has := obj.GetLabels()[metadata.LabelCluster]; has {
+				t.Errorf("%T would count as a part of the cluster", obj)
+			}
+		}
+		left := w.uploadObjects()
+		if owners := left[0].GetOwnerReferences(); len(left) != 1 || len(owners) != 1 || owners[0].UID != w.cluster().UID {
+			t.Errorf("%d objects are left, and the PVC's owners are %v", len(left), owners)
+		}
+		if !strings.Contains(said, "PVC "+pvc.GetName()+" keeps the upload") || strings.Contains(said, "no-wait") {
+			t.Errorf("it does not say how to continue:\n%s", said)
+		}
+		w.stalled = false
+		said, _ = w.restore(t.Context(), flags...)
+		w.requireFinished(former, said)
+		if len(w.ran) != 1 {
+			t.Errorf("the file was uploaded %d times", len(w.ran))
+		}
+	})
+}
+
+func TestRestoreFile_ChangesNothing(t *testing.T) {
+	refuse := func(refusedVerb string, kind client.Object, message string) func(*fileWorld) {
+		return func(w *fileWorld) {
+			w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
+				if verb == refusedVerb && reflect.TypeOf(obj) == reflect.TypeOf(kind) {
+					return errors.New(message)
+				}
+				return nil
+			}
+		}
+	}
+	const quota = "exceeded quota: small, requested: count=1, used: count=3, limited: count=3"
+	for name, tt := range map[string]struct {
+		prepare func(*fileWorld)
+		flags   []string
+		want    string
+		pods    int
+	}{
+		"a refused file":     {func(w *fileWorld) { w.refusal = "it is a tar archive" }, inPlace, "it is a tar archive", 1},
+		"a damaged transfer": {func(w *fileWorld) { w.found.SHA256 = "other" }, inPlace, "damaged during the upload", 1},
+		"an older image":     {func(w *fileWorld) { w.oldImage = true }, inPlace, "Upgrade the operator", 1},
+		"a newer etcd":       {func(w *fileWorld) { w.found.Minor = "3.7" }, inPlace, "needs etcd 3.7", 1},
+		"too much data":      {func(w *fileWorld) { w.found.Size = 4 << 30 }, inPlace, "spec.storage.size", 1},
+		"authentication that would be lost": {
+			func(w *fileWorld) { w.found.Authentication, w.found.Managed = true, true }, inPlace, "Set it to Enabled", 1,
+		},
+		"no consent, after the warning about users": {
+			func(w *fileWorld) { w.found.Authentication, w.found.Users = true, 2 }, inPlace[:2], "2 etcd users", 1,
+		},
+		"a quota for PVCs":       {refuse("create", &corev1.PersistentVolumeClaim{}, quota), inPlace, quota, 0},
+		"a quota for Pods":       {refuse("create", &corev1.Pod{}, quota), inPlace, quota, 0},
+		"an invalid request":     {refuse("try to patch", &v1alpha1.EtcdCluster{}, "ephemeral"), inPlace, "ephemeral", 0},
+		"no way to hand it over": {refuse("patch", &corev1.PersistentVolumeClaim{}, "forbidden"), inPlace, "forbidden", 1},
+		"no file":                {func(w *fileWorld) { w.file += ".absent" }, inPlace, "no such file", 0},
+		"a directory":            {func(w *fileWorld) { w.file = w.t.TempDir() }, inPlace, "is not a file", 0},
+		"an empty flag":          {func(w *fileWorld) { w.file = "" }, inPlace, "--file is empty", 0},
+		"no choice for locks":    {nil, []string{"--in-place", "--yes"}, "--leased-keys drop", 0},
+		"a name that is taken":   {nil, nil, "already exists", 0},
+		"a dry run":              {nil, append([]string{"--dry-run"}, inPlace...), `"replaces":"1a"`, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newFileWorld(t, servingCluster())
+			if tt.prepare != nil {
+				tt.prepare(w)
+			}
+			said, _ := w.restore(t.Context(), tt.flags...)
+			if !strings.Contains(said, tt.want) || len(w.ran) != tt.pods {
+				t.Errorf("%d Pods ran, want %d and %q; said:\n%s", len(w.ran), tt.pods, tt.want, said)
+			}
+			if slices.Contains(w.api.Writes, "patch EtcdCluster demo") || len(w.uploadObjects()) > 0 {
+				t.Errorf("something has changed: %v", w.api.Writes)
+			}
+		})
+	}
+}
+
+func TestRestoreFile_WarnsBeforeTheUpload(t *testing.T) {
+	c := servingCluster()
+	c.Spec.Paused, c.Labels = new(true), map[string]string{"kustomize.toolkit.fluxcd.io/name": "shop"}
+	said, _ := newFileWorld(t, c).restore(t.Context(), inPlace...)
+	before, _, uploaded := strings.Cut(said, "Uploading")
+	if !uploaded || !strings.Contains(before, "is paused") || !strings.Contains(before, "managed by Flux") {
+		t.Errorf("said:\n%s", said)
+	}
+}
+
+func TestRestoreFile_ConsentIsForTheClusterBeforeTheUpload(t *testing.T) {
+	w := newFileWorld(t, servingCluster())
+	w.then = func() {
+		c := w.cluster()
+		c.Status.ClusterID = new("3c")
+		w.must(w.api.Status().Update(t.Context(), c))
+	}
+	if said, err := w.restore(t.Context(), inPlace...); err == nil || slices.Contains(w.api.Writes, "patch EtcdCluster demo") {
+		t.Errorf("a recovered cluster was rolled back; said:\n%s", said)
+	}
+}
+
+func TestRestoreFile_AnotherFileWaitsForTheFirst(t *testing.T) {
+	w := newFileWorld(t, servingCluster())
+	w.stalled = true
+	_, err := w.restore(t.Context(), append([]string{"--no-wait"}, inPlace...)...)
+	w.must(err)
+	first := w.cluster().Spec.Restore
+	w.file = fileOf(t, "another snapshot")
+	if said, err := w.restore(t.Context(), inPlace...); err == nil || !reflect.DeepEqual(w.cluster().Spec.Restore, first) {
+		t.Fatalf("the first restore was disturbed; said:\n%s", said)
+	}
+	w.stalled = false
+	w.reconcile()
+	w.restores = 0
+	said, _ := w.restore(t.Context(), inPlace...)
+	w.requireFinished(servingCluster().Spec.Restore, said)
+}
+
+func TestRestoreFile_EndsWhenAnEditCancelsIt(t *testing.T) {
+	w := newFileWorld(t, servingCluster())
+	w.stalled = true
+	edited := &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("other")}}
+	w.api.Before = func(ctx context.Context, behind client.WithWatch, verb string, obj client.Object) error {
+		if _, is := obj.(*batchv1.Job); is && verb == "delete" {
+			c := w.cluster()
+			c.Spec.Restore = edited
+			return behind.Update(ctx, c)
+		}
+		return nil
+	}
+	said, err := w.restore(t.Context(), inPlace...)
+	if err == nil || len(w.uploadObjects()) > 0 || !reflect.DeepEqual(w.cluster().Spec.Restore, edited) {
+		t.Errorf("spec.restore is %+v; said:\n%s", w.cluster().Spec.Restore, said)
+	}
+}
+
+func TestRestoreFile_KeepsTheUsersOwnSnapshot(t *testing.T) {
+	c := servingCluster()
+	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{Snapshot: &v1alpha1.SnapshotLocation{
+		Path: "old.db", Destination: v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: "demo-upload-mine"}},
+	}}}
+	own := clitest.PVC("demo-upload-mine")
+	w := newFileWorld(t, c.DeepCopy(), own)
+	said, _ := w.restore(t.Context(), inPlace...)
+	w.requireFinished(c.Spec.Restore, said)
+	w.must(w.api.Get(t.Context(), w.plugin.Key(own.Name), own))
+}
+
+func TestRestoreFile_PodOutranksNoMember(t *testing.T) {
+	c := servingCluster()
+	c.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{PriorityClassName: new("high")}}
+	objects := []client.Object{c}
+	for i, class := range []string{"high", "low"} {
+		objects = append(objects, &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: fmt.Sprint("demo-", i), Labels: metadata.Selector("demo")},
+			Spec:       corev1.PodSpec{PriorityClassName: class, Priority: new(int32(100 - i))},
+		})
+	}
+	w := newFileWorld(t, objects...)
+	if said, err := w.restore(t.Context(), inPlace...); err != nil || w.ran[0].Spec.PriorityClassName != "low" {
+		t.Errorf("the Pod does not have the lower class; said:\n%s", said)
+	}
+}
+
+// The record is a stored format: a later plugin must finish what this one has begun.
+func TestUploadRecord_StoredFormat(t *testing.T) {
+	const restore = `{"from":{"snapshot":{"destination":{"volume":{"claimName":"demo-upload-abcde"}},"path":"demo.db"}},` +
+		`"replaces":"1a","leasedKeys":"Drop"}`
+	pvc := clitest.PVC("demo-upload-abcde")
+	pvc.Labels, pvc.Spec.VolumeName = map[string]string{"quorate.dev/upload-for": "demo"}, "kept"
+	pvc.Annotations = map[string]string{"quorate.dev/upload": `{"sha256":"16a0eeb0791b6c92451fd284dd9f599e0a7dbe7f6ebea6e2d2d06c7f74aec112",` +
+		`"restore":` + restore + `,"former":{"from":{"archiveName":"demo"},"ifEmpty":"Start"}}`}
+	c := servingCluster()
+	c.Spec.Restore = nil
+	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "kept"}}
+	pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	w := newFileWorld(t, c, pvc, pv)
+	w.must(w.api.Patch(t.Context(), c, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"restore":`+restore+`}}`))))
+	said, _ := w.restore(t.Context(), inPlace...)
+	w.requireFinished(servingCluster().Spec.Restore, said)
+	if len(w.ran) > 0 || !strings.Contains(said, "so the file stays on PersistentVolume kept") {
+		t.Errorf("%d Pods ran; said:\n%s", len(w.ran), said)
+	}
+}
+
+func TestFitToFile(t *testing.T) {
+	for size, want := range map[string]string{"1Mi": "8Gi", "1500Mi": "8Gi", "2Gi": "11Gi", "9Gi": "46Gi"} {
+		var c v1alpha1.EtcdCluster
+		file := contents.Upload{Size: new(resource.MustParse(size)).Value(), Authentication: true, Managed: true}
+		fitToFile(&c, file)
+		volume := member.StorageSize(&c)
+		if quota := member.QuotaBackendBytes(&c, volume.Value()); volume.String() != want || quota < 2*file.Size {
+			t.Errorf("%s gets %s and the quota %d, want %s", size, &volume, quota, want)
+		}
+		if ptr.Deref(c.Spec.Access.Authentication, "") != v1alpha1.AuthenticationEnabled || checkFit(&c, file) != nil {
+			t.Errorf("%s would be refused: %v", size, checkFit(&c, file))
+		}
+		if pvc := jobs.UploadVolume(&c, "upload", file.Size); pvc.Spec.Resources.Requests.Storage().Value() <= file.Size {
+			t.Errorf("the upload of %s has no room", size)
+		}
+	}
+}

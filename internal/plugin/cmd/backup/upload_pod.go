@@ -1,0 +1,93 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/helperpod"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// startPod creates the objects of the upload, and returns the Pod once it can receive the file.
+func (u upload) startPod(
+	ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, image helperpod.Image, fileBytes int64,
+) (*corev1.Pod, error) {
+	c, operator, err := helperpod.Settings(ctx, p, c, image.Name)
+	if err != nil {
+		return nil, err
+	}
+	pod := jobs.UploadPod(c, operator, u.name)
+	if err := rankLikeMembers(ctx, p, c, pod); err != nil {
+		return nil, err
+	}
+	if err := createUpload(ctx, p, jobs.UploadTimer(c, pod), jobs.UploadVolume(c, u.name, fileBytes), pod); err != nil {
+		return nil, err
+	}
+	if err := helperpod.AwaitStart(ctx, p, pod, image); err != nil {
+		return nil, err
+	}
+	return pod, checkReceiver(ctx, p, pod)
+}
+
+// rankLikeMembers gives the Pod the PriorityClass of the lowest member, so that it preempts none. The spec's class may
+// be higher, if the members have not been restarted since it changed.
+func rankLikeMembers(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, pod *corev1.Pod) error {
+	var members corev1.PodList
+	if err := p.Source.Client.List(ctx, &members, client.InNamespace(c.Namespace),
+		client.MatchingLabels(metadata.Selector(c.Name))); err != nil {
+		return fmt.Errorf("list the members: %w", err)
+	}
+	if len(members.Items) > 0 {
+		pod.Spec.PriorityClassName = slices.MinFunc(members.Items, func(a, b corev1.Pod) int {
+			return cmp.Compare(ptr.Deref(a.Spec.Priority, 0), ptr.Deref(b.Spec.Priority, 0))
+		}).Spec.PriorityClassName
+	}
+	return nil
+}
+
+// createUpload creates the timer first, so that nothing exists without it. An interrupt does not end the requests, so
+// that the deletion finds all objects.
+func createUpload(
+	ctx context.Context, p *cli.Plugin, timer *batchv1.Job, pvc *corev1.PersistentVolumeClaim, pod *corev1.Pod,
+) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), helperpod.CleanupTimeout)
+	defer cancel()
+	if err := p.Source.Client.Create(ctx, timer); err != nil {
+		return fmt.Errorf("create a Job for the upload: %w", helperpod.ExplainRefusal(err))
+	}
+	pvc.OwnerReferences = ownedBy(batchv1.SchemeGroupVersion.String(), "Job", timer)
+	pod.OwnerReferences = slices.Clone(pvc.OwnerReferences)
+	if err := p.Source.Client.Create(ctx, pvc); err != nil {
+		return fmt.Errorf("create a PVC for the upload: %w", err)
+	}
+	if err := p.Source.Client.Create(ctx, pod); err != nil {
+		return fmt.Errorf("create a Pod for the upload: %w", helperpod.ExplainRefusal(err))
+	}
+	return nil
+}
+
+// checkReceiver returns an error unless the Pod runs, and its image has the command for an upload.
+func checkReceiver(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
+	if pod.Status.Phase != corev1.PodRunning {
+		return fmt.Errorf("the Pod for the upload failed: %s", cmp.Or(view.Clean(pod.Status.Message),
+			"its image may be too old. Upgrade the operator"))
+	}
+	help := []string{jobs.ArchiveProgram, "upload", "--help"}
+	status, err := p.Source.Exec(ctx, pod, jobs.ArchiveContainer, help, nil, io.Discard, io.Discard)
+	if status != 0 {
+		return helperpod.TooOld(pod, "receive a file")
+	}
+	return err
+}
