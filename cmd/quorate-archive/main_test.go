@@ -17,6 +17,7 @@ func TestDo_HelpAndVersion(t *testing.T) {
 	for _, c := range commands() {
 		want[c.name+" --help"] = "-destination"
 	}
+	want["upload --help"] = "-volume" // it opens no archive
 	for args, text := range want {
 		var out strings.Builder
 		if err := do(t.Context(), strings.Fields(args), &out); err != nil || !strings.Contains(out.String(), text) {

@@ -68,7 +68,8 @@ func (r fileRestore) begin(ctx context.Context, name string) error {
 		return err
 	}
 	if r.options.DryRun {
-		fmt.Fprintf(r.Err, "A dry run uploads nothing, so %s was not checked.\n", r.file.path)
+		fmt.Fprintf(r.Err, "A dry run uploads nothing, so %s was not checked, and PVC %s does not exist.\n",
+			r.file.path, u.name)
 		return r.request(ctx, c, u)
 	}
 	if err := r.uploadAndConfirm(ctx, c, &u); err != nil {

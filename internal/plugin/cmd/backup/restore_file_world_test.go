@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -89,7 +90,7 @@ func (w *fileWorld) serveExec(response http.ResponseWriter, request *http.Reques
 		Binary:   true,
 		Channels: []wsstream.ChannelType{wsstream.ReadChannel, wsstream.WriteChannel, wsstream.WriteChannel, wsstream.WriteChannel},
 	}})
-	_, streams, err := conn.Open(response, request)
+	_, streams, err := conn.Open(response, request.WithContext(klog.NewContext(request.Context(), klog.Logger{}))) // it logs each close
 	if err != nil {
 		w.t.Error(err)
 		return
@@ -136,7 +137,7 @@ func (w *fileWorld) reconcile() {
 	if r != nil && r.From.Snapshot != nil && ptr.Equal(r.Replaces, c.Status.ClusterID) && !w.stalled {
 		w.must(w.api.Get(w.t.Context(), w.plugin.Key(r.From.Snapshot.Destination.Volume.ClaimName), &corev1.PersistentVolumeClaim{}))
 		w.restores++
-		c.Status.ClusterID, c.Status.Origin = new(fmt.Sprint("2", w.restores)), new("restored")
+		c.Status.ClusterID, c.Status.Origin = new(ptr.Deref(c.Status.ClusterID, "")+"f"), new("restored")
 		meta.SetStatusCondition(&c.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue})
 	}
 	w.must(w.api.Status().Update(w.t.Context(), c))
