@@ -28,7 +28,7 @@ var (
 	// smallHelpers are those that placeLikeMember does not apply to.
 	smallHelpers = slices.Concat(boundHelpers, pluginHelpers, []string{"an archiver"})
 	allHelpers   = slices.Concat(smallHelpers,
-		[]string{"a salvage", "a restore", "a takeover", "a restore test", "a backup"})
+		[]string{"a salvage", "a restore", "a takeover", "a restore test", "a backup", "an upload"})
 	// placeholder is placed like a member in every respect but its priority.
 	placeholder = []string{"a placeholder"}
 )
