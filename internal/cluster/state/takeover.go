@@ -73,7 +73,7 @@ type TakeoverSource struct {
 	Services, Needs []ManagedObject
 	// Policies are only looked up between the trial and the consent.
 	Policies SourcePolicies
-	// Rejected is Kubernetes' answer to the first write of the switch that failed as a dry run; see plan.DryRun.
+	// Rejected is Kubernetes' answer to the first write of the switch that failed as a dry run; see plan.TakeoverObjects.
 	Rejected string
 	// Answering are the URLs at which the source may still serve clients.
 	Answering []string

@@ -134,19 +134,19 @@ func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
 	if !d.HasEnsure(steps.CreatePlaceholder{}) {
 		mem.placeholderRefusal = ""
 	}
-	if d.NeedsReplacementDryRun != nil {
-		c.ReplacementDryRun = e.dryRunReplacement(ctx, c, d.NeedsReplacementDryRun)
+	if d.Needs.Replacement != nil {
+		c.ReplacementDryRun = e.dryRunReplacement(ctx, c, d.Needs.Replacement)
 		d = plan.Next(c)
 	}
-	if d.NeedsAdmission != nil {
-		c.NewMember = e.dryRunLaunch(ctx, c, *d.NeedsAdmission, countPodQuota)
+	if d.Needs.ExtraMember != nil {
+		c.ExtraMemberDryRun = e.dryRunLaunch(ctx, c, *d.Needs.ExtraMember, countPodQuota)
 		d = plan.Next(c)
 	}
 	switch {
-	case d.NeedsLinks:
+	case d.Needs.Links:
 		e.Observer.AddLinks(ctx, c)
-	case d.NeedsDryRun != nil:
-		c.Source.Rejected = e.dryRun(ctx, c, *d.NeedsDryRun)
+	case d.Needs.Takeover != nil:
+		c.Source.Rejected = e.dryRun(ctx, c, *d.Needs.Takeover)
 	default:
 		return d
 	}

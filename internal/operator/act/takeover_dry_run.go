@@ -14,7 +14,7 @@ import (
 )
 
 // dryRun returns why Kubernetes does not accept one of the objects; empty if it accepts all of them.
-func (e *Executor) dryRun(ctx context.Context, c *state.Cluster, d plan.DryRun) string {
+func (e *Executor) dryRun(ctx context.Context, c *state.Cluster, d plan.TakeoverObjects) string {
 	for _, obj := range objectsOf(c, d) {
 		err := e.Client.Create(ctx, obj, client.DryRunAll)
 		_, isPod := obj.(*corev1.Pod)
@@ -29,7 +29,7 @@ func (e *Executor) dryRun(ctx context.Context, c *state.Cluster, d plan.DryRun) 
 	return ""
 }
 
-func objectsOf(c *state.Cluster, d plan.DryRun) []client.Object {
+func objectsOf(c *state.Cluster, d plan.TakeoverObjects) []client.Object {
 	var all []client.Object
 	for _, a := range d.Slices {
 		all = append(all, network.AliasSlice(c, a, d.Routes))

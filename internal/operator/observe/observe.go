@@ -75,9 +75,14 @@ func (o *Observer) Observe(
 	ctx context.Context, reader client.Reader, obj *v1alpha1.EtcdCluster,
 ) (*state.Cluster, error) {
 	c := &state.Cluster{
-		Now: o.Now(), Object: obj, PodSettings: o.PodSettings, DefaultPeerAddresses: o.DefaultPeerAddresses,
-		OperatorPullSecrets: o.OperatorPullSecrets, OperatorNamespace: o.OperatorNamespace,
-		DefaultVersion: cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
+		Now: o.Now(), Object: obj,
+		OperatorSettings: state.OperatorSettings{
+			PodSettings:          o.PodSettings,
+			DefaultPeerAddresses: o.DefaultPeerAddresses,
+			OperatorPullSecrets:  o.OperatorPullSecrets,
+			OperatorNamespace:    o.OperatorNamespace,
+			DefaultVersion:       cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
+		},
 	}
 	c.ClockSkew = clock.Skew(c.Now, o.APITime)
 	objects, err := o.readKubernetes(ctx, reader, c)

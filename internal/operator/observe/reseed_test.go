@@ -34,9 +34,14 @@ func TestJoin_RecoveryVolumes(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: test.latch, Reseeds: []*state.Reseed{
-				{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
-			}}
+			c := &state.Cluster{
+				Object: &v1alpha1.EtcdCluster{}, Latch: test.latch,
+				Seeding: state.Seeding{
+					Reseeds: []*state.Reseed{
+						{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
+					},
+				},
+			}
 			joinMembers(c, objects{volumes: volumes}, answers{})
 			r := c.Reseeds[0]
 			got := ""
@@ -58,7 +63,10 @@ func TestJoin_VolumesOfSecondRecovery(t *testing.T) {
 			second := &state.Reseed{From: "b-2", To: "c-3"}
 			recoveries := []*state.Reseed{second, second}
 			recoveries[1-first] = &state.Reseed{From: "a-1", To: "b-2", Finished: true}
-			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "c-3", Formed: true}, Reseeds: recoveries}
+			c := &state.Cluster{
+				Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "c-3", Formed: true},
+				Seeding: state.Seeding{Reseeds: recoveries},
+			}
 			joinMembers(c, objects{volumes: []state.Volume{{Name: "lost", Token: "b-2"}}}, answers{})
 			if len(second.Former) != 1 {
 				t.Errorf("its former volumes are %v, want the lost one", second.Former)
@@ -81,7 +89,7 @@ func TestJoin_PodsOfLostClusterAreStrays(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := &state.Cluster{
 				Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: test.latch, Formed: true},
-				Reseeds: []*state.Reseed{{From: "lost-1", To: "new-2"}},
+				Seeding: state.Seeding{Reseeds: []*state.Reseed{{From: "lost-1", To: "new-2"}}},
 			}
 			joinMembers(c, objects{pods: []state.Pod{{Name: "demo-0", Token: "lost-1", Volume: test.volume}}}, answers{})
 			if strays := c.Reseeds[0].Strays; len(strays) != test.strays || len(c.Leftovers.Foreign) != test.foreign {
@@ -122,9 +130,14 @@ func TestTakeHelper_InspectionPodOwner(t *testing.T) {
 
 func TestJoin_SalvagePodWithoutRecoveryIsGivenUp(t *testing.T) {
 	name := jobs.SeedPodName("", "1")
-	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "lost-1"}, Reseeds: []*state.Reseed{
-		{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
-	}}
+	c := &state.Cluster{
+		Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "lost-1"},
+		Seeding: state.Seeding{
+			Reseeds: []*state.Reseed{
+				{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
+			},
+		},
+	}
 	joinMembers(c, objects{salvages: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, answers{})
 	if c.Reseeds[0].SeedPod == nil || c.Reseeds[0].SeedPod.Pod != name {
 		t.Errorf("the salvage of the recovery is %v, want %s", c.Reseeds[0].SeedPod, name)

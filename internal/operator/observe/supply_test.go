@@ -16,7 +16,9 @@ func TestMarkNoneFree_NotWhileAVolumeIsBeingBound(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: "disk"},
 		Spec:       corev1.PersistentVolumeSpec{ClaimRef: &corev1.ObjectReference{UID: "chosen"}},
 	}).Build()
-	c := &state.Cluster{Supplies: map[string]state.Supply{"local": {Static: true}}}
+	c := &state.Cluster{
+		Placement: state.Placement{Supplies: map[string]state.Supply{"local": {Static: true}}},
+	}
 	chosen := &state.Volume{UID: "chosen", ActualStorageClass: "local"}
 	other := &state.Volume{UID: "other", ActualStorageClass: "local"}
 	if err := markNoneFree(t.Context(), api, c, []*state.Volume{chosen, other}); err != nil || chosen.NoneFree || !other.NoneFree {

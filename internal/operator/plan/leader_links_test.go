@@ -106,8 +106,8 @@ func TestLeader_Links_ReadOnlyWhenNeeded(t *testing.T) {
 		"several would be left":      {statetest.Formed(5).Leader(0).Outdate(1), true},
 		"the leader is next":         {statetest.Formed(3).Leader(0).Outdate(0), true},
 	} {
-		if got := plan.Next(test.cluster.Build()).NeedsLinks; got != test.want {
-			t.Errorf("%s: NeedsLinks is %t, want %t", name, got, test.want)
+		if got := plan.Next(test.cluster.Build()).Needs.Links; got != test.want {
+			t.Errorf("%s: Needs.Links is %t, want %t", name, got, test.want)
 		}
 	}
 }

@@ -111,7 +111,7 @@ func TestPlaceholder_DryRunComesBeforeTheRemoval(t *testing.T) {
 	c := downFor(time.Hour).Build()
 	c.Latch.Template = member.SpecTemplate(c)
 	inThreeZones(&c.Object.Spec)
-	launches := plan.Next(c).NeedsReplacementDryRun
+	launches := plan.Next(c).Needs.Replacement
 	if len(launches) != 2 || launches[0].Start.Template != c.Latch.Template || launches[1].Start.Template != "" || !launches[0].First {
 		t.Errorf("the dry runs are %+v, want a new member with the proven template, and then with the spec", launches)
 	}

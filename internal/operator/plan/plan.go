@@ -48,8 +48,8 @@ import (
 type (
 	// Decision is the result of planning.
 	Decision = planner.Decision
-	// DryRun is a check that the planner needs before it can decide.
-	DryRun = planner.DryRun
+	// TakeoverObjects lists what a takeover is going to create.
+	TakeoverObjects = planner.TakeoverObjects
 )
 
 // Next returns the decision for the cluster. It depends only on the observation.

@@ -141,12 +141,12 @@ func TestScale_Relocation_RecordsSurgeMember(t *testing.T) {
 			cluster: voters(1, 1, 2).Leader(1).Member(1, left), step: retire(2),
 		},
 		"after that scale-down the member moves back, if a dry run passes": {
-			cluster: voters(1, 1).Leader(1).Member(1, left).With(func(c *state.Cluster) { c.NewMember = &state.DryRun{} }),
+			cluster: voters(1, 1).Leader(1).Member(1, left).With(func(c *state.Cluster) { c.ExtraMemberDryRun = &state.DryRun{} }),
 			step:    addLearner(0),
 		},
 		"a refusal blocks nothing": {
 			cluster: voters(3, 0, 1, 3).Member(3, left).With(func(c *state.Cluster) {
-				c.NewMember = &state.DryRun{Refusal: "ResourceQuota room is exceeded"}
+				c.ExtraMemberDryRun = &state.DryRun{Refusal: "ResourceQuota room is exceeded"}
 			}),
 		},
 		"after the scale-down of an earlier release the member is relocated back": {

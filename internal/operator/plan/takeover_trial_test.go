@@ -171,7 +171,7 @@ func TestTakeover_TrialTriesTheSwitch(t *testing.T) {
 			blocked: []string{"TakeOverRefused: demo-client"},
 		},
 	}.run(t)
-	if d := plan.Next(ready(true, false).Build()).NeedsDryRun; d == nil || len(d.Slices) != 1 || d.First == nil {
+	if d := plan.Next(ready(true, false).Build()).Needs.Takeover; d == nil || len(d.Slices) != 1 || d.First == nil {
 		t.Errorf("the dry run is %+v, want the alias's slice and the first member", d)
 	}
 }

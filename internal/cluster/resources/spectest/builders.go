@@ -114,7 +114,7 @@ func Operator() state.PodSettings { return state.PodSettings{OperatorImage: "quo
 
 // Observed is the cluster as seen by an operator that knows its own image.
 func Observed(c *v1alpha1.EtcdCluster) *state.Cluster {
-	return &state.Cluster{Object: c, PodSettings: Operator()}
+	return &state.Cluster{Object: c, OperatorSettings: state.OperatorSettings{PodSettings: Operator()}}
 }
 
 // Recovery is the record of a recovery in which demo-0 survived and demo-1 is missing.

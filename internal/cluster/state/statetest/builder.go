@@ -45,15 +45,15 @@ type Builder struct {
 // Fresh returns an EtcdCluster that was just created and has no Kubernetes objects yet.
 func Fresh() *Builder {
 	return &Builder{c: &state.Cluster{
-		Now:            Now,
-		DefaultVersion: Version,
+		Now: Now,
 		Object: &v1alpha1.EtcdCluster{
 			ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: Name, UID: UID, Generation: 1},
 			Spec: v1alpha1.EtcdClusterSpec{
 				Replicas: ptr.To[int32](3), TLS: &v1alpha1.TLSSpec{Mode: ptr.To(v1alpha1.TLSDisabled)},
 			},
 		},
-		Nodes: map[string]state.Node{}, NodesListed: true,
+		OperatorSettings: state.OperatorSettings{DefaultVersion: Version},
+		Placement:        state.Placement{Nodes: map[string]state.Node{}, NodesListed: true},
 	}}
 }
 

@@ -65,7 +65,10 @@ func (v archiveView) restoreRefusal() *reasons.Problem {
 	}
 	manifest := &v1alpha1.EtcdCluster{ObjectMeta: v.Cluster.ObjectMeta, Spec: v.Cluster.Spec}
 	version := cmp.Or(v.Operator.DefaultVersion, member.DefaultVersion(v.Cluster, v.Operator.ImageRepository))
-	recreated := &state.Cluster{Object: manifest, DefaultVersion: version, PodSettings: v.Operator.PodSettings}
+	recreated := &state.Cluster{
+		Object:           manifest,
+		OperatorSettings: state.OperatorSettings{DefaultVersion: version, PodSettings: v.Operator.PodSettings},
+	}
 	why, do := quorumloss.Obstacle(recreated, &backup)
 	if why == "" {
 		return nil

@@ -40,24 +40,30 @@ type Signals struct {
 	ClientsDeadline time.Time
 	// Hibernated is the status message of a cluster that is fully hibernated, with no Pods left; empty otherwise.
 	Hibernated string
-	// NeedsLinks means that the decision is provisional: it assumes that the followers are connected to each other, and
-	// has to be made again with Member.Links.
-	NeedsLinks bool
-	// NeedsDryRun means that the decision is provisional: it assumes that Kubernetes accepts these writes, and has to be
-	// made again with Source.Rejected.
-	NeedsDryRun *DryRun
-	// NeedsReplacementDryRun means that the decision is provisional: it assumes that Kubernetes accepts one of these new
-	// members, and has to be made again with Cluster.ReplacementDryRun.
-	NeedsReplacementDryRun []steps.Launch
-	// NeedsAdmission means that the decision is provisional: it has to be made again with Cluster.NewMember, the answer
-	// to a dry run of this member.
-	NeedsAdmission *steps.Launch
+	// Needs is what the decision has only assumed. If it is not empty, the decision is provisional.
+	Needs Needs
 	// AwaitsEtcd means that the operator is waiting for something that etcd does by itself, and that no event signals.
 	AwaitsEtcd bool
 }
 
-// DryRun lists what a takeover is going to create.
-type DryRun struct {
+// Needs are the facts that are too expensive to read for every decision. A rule assumes the best case and asks for the
+// fact here. act.Executor.Decide reads each at most once, in the order of the fields, and decides again.
+type Needs struct {
+	// Replacement asks whether Kubernetes accepts one of these new members in the place of a lost voter. The answer is
+	// Cluster.ReplacementDryRun.
+	Replacement []steps.Launch
+	// ExtraMember asks whether Kubernetes accepts this member in addition to the present ones. The answer is
+	// Cluster.ExtraMemberDryRun.
+	ExtraMember *steps.Launch
+	// Links asks whether the followers are connected to each other. The answer is Member.Links.
+	Links bool
+	// Takeover asks whether Kubernetes accepts these objects. The answer is Cluster.Source.Rejected. It is not answered
+	// in a decision that needs Links.
+	Takeover *TakeoverObjects
+}
+
+// TakeoverObjects lists what a takeover is going to create.
+type TakeoverObjects struct {
 	// Slices and Services are the aliases that get one, and Routes stands in for the members' addresses.
 	Slices, Services []state.Alias
 	Routes           state.Routes

@@ -45,7 +45,7 @@ func AwaitLinks(w *planner.Planner, without uint64, activity string) string {
 	for _, l := range leadership.FollowerLinks(w.Cluster, without) {
 		switch {
 		case !w.Cluster.Etcd.LinksRead:
-			w.Signals.NeedsLinks = true
+			w.Signals.Needs.Links = true
 		case l.Up():
 		case l.MayHaveStaleDNS():
 			w.WakeAfter(linkPoll)

@@ -160,7 +160,7 @@ func stopsEvenAsLeader(c *state.Cluster, m state.Member) bool {
 // cutOff reports whether a follower is known to lack a link to another one. It is for a transfer that cannot wait.
 func cutOff(w *planner.Planner, m state.Member) bool {
 	links := leadership.FollowerLinks(w.Cluster, w.Cluster.Etcd.Leader)
-	w.Signals.NeedsLinks = w.Signals.NeedsLinks || (len(links) > 0 && !w.Cluster.Etcd.LinksRead)
+	w.Signals.Needs.Links = w.Signals.Needs.Links || (len(links) > 0 && !w.Cluster.Etcd.LinksRead)
 	for _, l := range links {
 		if (l.A.ID == m.ID || l.B.ID == m.ID) && l.Down() {
 			return true

@@ -28,7 +28,7 @@ func requestDryRun(w *planner.Planner, m state.Member) {
 		l.Start.Template = c.Latch.Template
 		launches = []steps.Launch{l, launches[0]}
 	}
-	w.Signals.NeedsReplacementDryRun = launches
+	w.Signals.Needs.Replacement = launches
 }
 
 // describeShortage is a sentence about what keeps the member's replacement from starting; empty if no request says so.

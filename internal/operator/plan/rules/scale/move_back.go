@@ -55,18 +55,18 @@ func beginMoveBack(w *planner.Planner) {
 		if w.Idle() {
 			w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, want).Then("The voters must be changed first"))
 		}
-	case c.NewMember == nil:
+	case c.ExtraMemberDryRun == nil:
 		askAdmission(w, joiner)
-	case c.NewMember.Refuses():
-		w.Report(missingNames(c, c.NewMember.Refusal))
+	case c.ExtraMemberDryRun.Refuses():
+		w.Report(missingNames(c, c.ExtraMemberDryRun.Refusal))
 	default:
 		addLearner(w, slot, v1alpha1.ReasonMovingMember, want)
 	}
 }
 
 func askAdmission(w *planner.Planner, m state.Member) {
-	if w.Cluster.NewMember == nil {
-		w.Signals.NeedsAdmission = new(launch.Prepare(w.Cluster, m))
+	if w.Cluster.ExtraMemberDryRun == nil {
+		w.Signals.Needs.ExtraMember = new(launch.Prepare(w.Cluster, m))
 	}
 }
 
@@ -89,7 +89,7 @@ func whyMoveBackStops(c *state.Cluster, l state.Member) string {
 	if down := votersDown(c); down != "" && l.Health != state.Healthy {
 		return "it could take the room of " + down
 	}
-	if l.Pod == nil && c.NewMember.Refuses() {
+	if l.Pod == nil && c.ExtraMemberDryRun.Refuses() {
 		return "Kubernetes refuses its Pod or its PVC"
 	}
 	return ""

@@ -69,7 +69,7 @@ func tryCopy(w *planner.Planner, r *state.Reseed) {
 		refuseTakeover(w, reasons.TakeoverRefused, "a dry run shows that Kubernetes rejects "+source.Rejected,
 			reasons.AllowRejectedObject)
 	case s == nil && c.Source != nil && aliases.AwaitsDNSProbe(c):
-		w.Signals.NeedsDryRun = &planner.DryRun{Slices: aliases.DNSProbe(c), Services: aliases.DNSProbe(c)}
+		w.Signals.Needs.Takeover = &planner.TakeoverObjects{Slices: aliases.DNSProbe(c), Services: aliases.DNSProbe(c)}
 		w.Report(reasons.Wait(v1alpha1.ReasonTrialCopy, "a DNS name is being published for the trial Pod to resolve").
 			Blocking(planner.Everything))
 	case s == nil || s.Report == nil || !r.HasVolume():
@@ -102,7 +102,7 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 		return
 	}
 	if c.Source != nil {
-		w.Signals.NeedsDryRun = switchWrites(c, r)
+		w.Signals.Needs.Takeover = objectsOfSwitch(c, r)
 	}
 	why, do := takeovers.NotReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {

@@ -10,10 +10,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// switchWrites lists what the operator creates once the source has stopped. The trial Pod's address stands in for a
+// objectsOfSwitch lists what the operator creates once the source has stopped. The trial Pod's address stands in for a
 // member's, because admission may judge a slice by the network of its addresses, as OpenShift does.
-func switchWrites(c *state.Cluster, r *state.Reseed) *planner.DryRun {
-	d := &planner.DryRun{}
+func objectsOfSwitch(c *state.Cluster, r *state.Reseed) *planner.TakeoverObjects {
+	d := &planner.TakeoverObjects{}
 	if s := r.SeedPod; s.IP != "" {
 		d.Routes = state.Routes{ClientIP: s.IP, Members: []state.Route{
 			{Pod: s.Pod, PodUID: s.UID, Node: s.Node, PodIP: s.IP, ServiceIP: s.IP},

@@ -1,0 +1,132 @@
+package state
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+// Placement is where the members run, and where another member could run. The members' own nodes and the placeholders
+// are read in every observation. The predictions need a list of all nodes, so each is made only while a decision
+// depends on it. The zero value knows no node and predicts no shortage, as for an operator that may not read nodes.
+type Placement struct {
+	// Nodes are the Kubernetes nodes on which members run or last ran, by name. Such a node that is missing here does not
+	// exist. It is nil if the operator has no permission to read nodes.
+	Nodes map[string]Node
+	// NodesListed reports whether Nodes also has all other nodes.
+	NodesListed bool
+	// GoneSince is when the operator first saw that a node on which a member ran no longer exists, by the node's name.
+	GoneSince map[string]time.Time
+	// Placeholders are the Pods that ask an autoscaler for nodes.
+	Placeholders []Placeholder
+
+	// While a voter's node is down or deleted:
+
+	// NoRoom reports whether no existing node could run that voter's replacement.
+	NoRoom bool
+	// NoSpareVolume reports whether a new node would not help either, because the PersistentVolumes are created by hand
+	// and none is known to be free.
+	NoSpareVolume bool
+	// RoomOnlyForSpec reports whether the replacement could be scheduled with the spec, but not with the proven template.
+	RoomOnlyForSpec bool
+	// Shortages has the voters whose replacement has lacked a node, by member ID.
+	Shortages map[uint64]Shortage
+
+	// While the PriorityClass changes:
+
+	// RoomWithoutPreemption lists, for each template, the members whose next Pod would fit on an existing node next to
+	// the cluster's other Pods. It is nil at other times.
+	RoomWithoutPreemption map[string][]string
+
+	// While too many voters share a node (CrowdedNode) or a zone (MajorityZone):
+
+	// Spare is a node that could run a member and has none.
+	Spare string
+	// Movable are the members on the CrowdedNode whose volumes can be attached to Spare.
+	Movable []string
+	// Zones is the number of zones that the nodes have.
+	Zones int
+
+	// While a new volume is needed, or etcd does not serve:
+
+	// Supplies say where new volumes come from, by StorageClass.
+	Supplies map[string]Supply
+}
+
+// Services is how clients and peers reach the members. It is read in every observation, unless a field says otherwise.
+// The zero value means that no Service exists yet.
+type Services struct {
+	// PeerService is the headless peer Service; nil until it exists.
+	PeerService *PeerService
+	// PeerAddresses are the cluster IPs of the members' peer Services, by slot.
+	PeerAddresses map[int]string
+	// MemberServices are the slots that have a member Service, so clients may know their names.
+	MemberServices []int
+	// ServiceQuotas has an entry for each ResourceQuota limit that Services count against, unless QuotasUnknown.
+	ServiceQuotas []ServiceQuota
+	QuotasUnknown bool
+	// Steered reports whether any Service selects Pods by the label with which the operator keeps clients away from a
+	// member. AvoidedSlots are the slots whose member Services do.
+	Steered      bool
+	AvoidedSlots []int
+	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed, and before the
+	// consent to a takeover.
+	Aliases []Alias
+	// AliasSlices are the aliases' Services for which the cluster has an EndpointSlice. Routes are their possible
+	// endpoints.
+	AliasSlices []string
+	Routes      Routes
+}
+
+// Seeding is the data that a new cluster could start from, and the restores, recoveries and takeovers that are copying
+// it. It is read in every observation, unless a field says otherwise. The zero value means that there is no such data,
+// except that the archives are then unknown.
+type Seeding struct {
+	// Reseeds are the records of approved recoveries, restores and takeovers.
+	Reseeds []*Reseed
+	// Holder is the Pod that keeps a reseed's new volume attached; nil if there is none.
+	Holder *Holder
+	// OrphanedSeedPods are the Pods that were copying data for a recovery whose record was deleted.
+	OrphanedSeedPods []SeedPod
+	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.
+	Inspections []Inspection
+
+	// Restore is what spec.restore selects; nil if it is not set. RestoreProblem is why it could not be resolved.
+	Restore        *Restore
+	RestoreProblem string
+	// RestoreAdvice is the fix for RestoreProblem, unless that message already includes one.
+	RestoreAdvice reasons.Action
+	// Source is what is known about the etcd that the cluster takes over; nil if there is none.
+	Source *TakeoverSource
+
+	// PreviousVolumes are the PVCs that v1alpha1.AnnotationPreviousVolumes names. They are only looked up while the
+	// cluster MayStartEmpty.
+	PreviousVolumes []string
+	// Retained are PVCs that are named like a member's and belong to none: retired ones, and those that lack the
+	// cluster's label. The latter are only looked up for a new cluster, and while members' PVCs are missing.
+	Retained []Volume
+	// ArchiveSources are the cluster's EtcdArchives, and the archive that it restores from whenever it is new.
+	ArchiveSources []ArchiveSource
+	// OtherHistories are the waits of the cluster's EtcdArchives about other histories in their folders.
+	OtherHistories []v1alpha1.Wait
+	// Archives maps each EtcdArchive in the namespace to the name of its cluster. It is nil if they are unknown.
+	Archives map[string]string
+}
+
+// Admission is what Kubernetes has answered to the operator's writes and dry runs. The observer leaves it empty, and
+// act.Executor.Decide fills it in. The zero value means that nothing was asked, or nothing was refused.
+type Admission struct {
+	// ReplacementDryRun is the answer to a dry run of a lost voter's replacement.
+	ReplacementDryRun *DryRun
+	// ExtraMemberDryRun is the answer to a dry run of a member in addition to the present ones.
+	ExtraMemberDryRun *DryRun
+	// PlaceholderRefusal is why the last placeholder could not be created.
+	PlaceholderRefusal string
+	// PlaceholderWouldPreempt reports whether that refusal is the operator's own: the Pod would have outranked a voter.
+	PlaceholderWouldPreempt bool
+	// KeptInServices is a Pod whose withdrawal from the Services Kubernetes has refused.
+	KeptInServices types.UID
+}
