@@ -10,25 +10,26 @@ import (
 type DataReport struct {
 	// Empty reports whether everything could be read, and there is neither a write-ahead log nor a key.
 	Empty bool `json:"empty,omitempty"`
-	// Problem says how the data is damaged. It cannot be salvaged. The log is still described if it could be read.
+	// Problem says how the data is damaged, so that no recovery can use it. The log is still described if it could be
+	// read.
 	Problem string `json:"problem,omitempty"`
 	// Unknown says why the data could not be judged. Another inspection may succeed.
 	Unknown string `json:"unknown,omitempty"`
-	// Incomplete says what is wrong with the write-ahead log of data that can be salvaged. Its last writes may be
+	// Incomplete says what is wrong with the write-ahead log of data that a recovery can use. Its last writes may be
 	// missing, and its member must not start on it. For an archive, it says why Reached cannot be restored.
 	Incomplete string `json:"incomplete,omitempty"`
 	// Reached is the last revision of an archive that can be restored only up to an earlier one; else 0.
 	Reached int64 `json:"reached,omitempty"`
-	// ClusterID and MemberID of the member that wrote the log. They are 0 for a database without a log.
+	// ClusterID and MemberID identify the member that wrote the write-ahead log. They are 0 for a database without a log.
 	ClusterID uint64 `json:"clusterID,omitempty"`
 	MemberID  uint64 `json:"memberID,omitempty"`
-	// Term and Commit that the member recorded last.
+	// Term and Commit are the raft term and commit index that the member recorded last.
 	Term   uint64 `json:"term,omitempty"`
 	Commit uint64 `json:"commit,omitempty"`
-	// LastTerm and LastIndex of the last entry that a salvage keeps, by which raft compares logs.
+	// LastTerm and LastIndex identify the last raft entry that a recovery keeps. Raft compares logs by them.
 	LastTerm  uint64 `json:"lastTerm,omitempty"`
 	LastIndex uint64 `json:"lastIndex,omitempty"`
-	// Voters after that entry.
+	// Voters are the IDs of the voting members after the entry at LastIndex.
 	Voters []uint64 `json:"voters,omitempty"`
 	// Names of members by their IDs, as far as they could be read.
 	Names map[uint64]string `json:"names,omitempty"`
@@ -38,7 +39,7 @@ type DataReport struct {
 	Size int64 `json:"size,omitempty"`
 	// Descent is zero unless the data's cluster has replaced another.
 	Descent Descent `json:"descent,omitzero"`
-	// Lineage is set for an archive.
+	// Lineage identifies the unbroken sequence of revisions that was read from an archive; empty for a volume.
 	Lineage string `json:"lineage,omitempty"`
 	// Superseded reports whether an administrator has ruled out Lineage as the cluster's newest state.
 	Superseded bool `json:"superseded,omitempty"`
@@ -56,16 +57,18 @@ type Descent struct {
 	Replaces uint64 `json:"replaces"`
 	// At is zero if the time is not known.
 	At time.Time `json:"at,omitzero"`
-	// Recovered means that the new cluster continued that cluster's data. Otherwise it was rolled back or discarded.
+	// Recovered means that the new cluster continued the replaced cluster's data. Otherwise that data was rolled back or
+	// discarded.
 	Recovered bool `json:"recovered,omitempty"`
 }
 
-// IsUsable reports whether a cluster can start from the data. It does not mean that a witness confirms it.
+// IsUsable reports whether a cluster can start from the data. That does not mean that another source confirms the data.
 func (r DataReport) IsUsable() bool { return !r.Empty && r.Problem == "" && r.Unknown == "" }
 
 // Fingerprint describes the keys of a source so that it can be compared with sources at other revisions.
 type Fingerprint struct {
-	// Revision is at least 1, except in the reports of earlier releases. Keys is the number of keys at it.
+	// Revision is the source's last revision. It is at least 1, except in the reports of earlier releases. Keys is the
+	// number of keys at that revision.
 	Revision int64 `json:"revision,omitempty"`
 	Keys     int   `json:"keys,omitempty"`
 	// Leased is how many of the keys have a lease.
@@ -98,15 +101,16 @@ type DataDigest struct {
 	Hash string `json:"hash"`
 }
 
-// SeedReport is the result of a salvage. It is the Pod's termination message, in JSON.
+// SeedReport is the result of the Pod that copies data to a new volume for a restore, a recovery or a takeover. It is
+// the Pod's termination message, in JSON.
 type SeedReport struct {
-	// QuorumLossID of the loss that the data was salvaged from.
+	// QuorumLossID identifies the quorum loss that the data was recovered from.
 	QuorumLossID string `json:"quorumLossID"`
 	// Digest of the data. It describes the result, and does not show that the source was intact.
 	Digest DataDigest `json:"digest"`
-	// Checked says what a manual salvage checked the data against.
+	// Checked says what a recovery by hand has checked the data against.
 	Checked string `json:"checked,omitempty"`
-	// Incomplete is the same as in a DataReport.
+	// Incomplete says why the last writes may be missing, as in a DataReport.
 	Incomplete string `json:"incomplete,omitempty"`
 	// State describes the point in time that was restored from a backup.
 	State string `json:"state,omitempty"`
@@ -115,7 +119,8 @@ type SeedReport struct {
 	// Outgrown is the size of a backup's database, in bytes, if it needs a larger volume. Nothing was restored then, and
 	// no other field is set.
 	Outgrown int64 `json:"outgrown,omitempty"`
-	// Minor is the only field of a Pod that just read the minor version of a backup. It is "" if none is recorded.
+	// Minor is the etcd minor version of a backup, or "" if the backup records none. It is set only by a Pod that reads
+	// nothing else, and no other field is set then.
 	Minor *string `json:"minor,omitempty"`
 	// Source describes the running etcd that the data was copied from, if any.
 	Source *SourceReport `json:"source,omitempty"`

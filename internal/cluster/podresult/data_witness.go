@@ -8,14 +8,15 @@ import (
 	"strings"
 )
 
-// OwnLog is the name of a source's own write-ahead log as a witness.
+// OwnLog is the entry in DataCheck.Witnesses for a source's own write-ahead log.
 const OwnLog = "its write-ahead log"
 
-// DataCheck is what independent witnesses say about the keys of one source.
+// DataCheck is the result of comparing the keys of one volume or archive with independent copies, the witnesses: the
+// other sources, and its own write-ahead log.
 type DataCheck struct {
-	// Witnesses confirm all or some of the revisions.
+	// Witnesses names the copies that confirm all or some of the source's revisions.
 	Witnesses []string
-	// Verified reports whether together they confirm every key, and nothing contradicts the source.
+	// Verified reports whether the witnesses together confirm every key, and nothing contradicts the source.
 	Verified bool
 	// UncheckedFrom and UncheckedTo are the first and last revision that no witness covers, or 0.
 	UncheckedFrom, UncheckedTo int64
@@ -113,7 +114,7 @@ func (w witnesses) refutesSource(a, b DataReport) bool {
 	}
 }
 
-// lacksWrites reports whether r claims to have applied all of the other's log, but has fewer revisions.
+// lacksWrites reports whether the source r claims to have applied all of the other's log, but has fewer revisions.
 func lacksWrites(r, other DataReport) bool {
 	return other.LastIndex > 0 && r.Revision < other.Committed() &&
 		cmp.Or(cmp.Compare(r.LastTerm, other.LastTerm), cmp.Compare(r.LastIndex, other.LastIndex)) >= 0

@@ -43,7 +43,7 @@ func (f Failure) TerminationMessage() string {
 	return f.Message + fallbackMark + string(fallback)
 }
 
-// ParseFailure reads either form. Any other text becomes the message.
+// ParseFailure reads a Failure from its LogLine or its TerminationMessage. Any other text becomes the message.
 func ParseFailure(text string) Failure {
 	if i := strings.LastIndex(text, LogPrefix); i >= 0 {
 		text = text[i+len(LogPrefix):]

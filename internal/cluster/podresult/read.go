@@ -15,7 +15,8 @@ const Container = "quorate"
 // Result is how a container of a helper Pod has exited.
 type Result struct {
 	*corev1.ContainerStateTerminated
-	// Own reports whether it is Container. Otherwise it is a failure that keeps Container from starting.
+	// Own reports whether the result comes from the operator's own container. Otherwise another container has failed, and
+	// keeps the operator's from starting.
 	Own bool
 	// Restarted reports whether the container has been, or is about to be, started again.
 	Restarted bool
@@ -48,8 +49,8 @@ func (r *Result) Decode(report any) error {
 	return nil
 }
 
-// Statuses returns the containers that decide the result. Others count only while Container waits for its turn: an
-// injected sidecar may crash, or outlive the work, without affecting it.
+// Statuses returns the containers that decide the result. Other containers count only while the operator's own has not
+// been created yet: an injected sidecar may crash, or outlive the work, without affecting it.
 func Statuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	if own := ownStatus(pod); own.State != (corev1.ContainerState{}) && !AwaitsCreation(own) {
 		return []corev1.ContainerStatus{own}

@@ -18,13 +18,14 @@ type SourceReport struct {
 	Members       []SourceMember `json:"members"`
 	// Took is the time from the start of the download until the data directory was on disk.
 	Took time.Duration `json:"took"`
-	// Fenced reports whether the copy was taken behind the fence. Otherwise it was a trial, and no data was kept.
+	// Fenced reports whether the copy was taken while the source's writes were stopped by the takeover's alarm, the fence.
+	// Otherwise it was a trial, and no data was kept.
 	Fenced bool `json:"fenced,omitempty"`
 	// FencedAt is when the attempt that made the copy set the fence. An earlier attempt may have set it before.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
 	// Unreached are the indexes of the endpoints at which the source did not respond. Only a trial fills them in.
 	Unreached []int `json:"unreached,omitempty"`
-	// ClientView is only filled in by a trial.
+	// ClientView is only filled in by a trial copy.
 	ClientView
 }
 
@@ -48,11 +49,11 @@ type ClientView struct {
 	LargestValue int64 `json:"largestValue,omitempty"`
 	// Quota is the source's database quota in bytes.
 	Quota int64 `json:"quota,omitempty"`
-	// Hosts are the DNS names and IP addresses in its server certificate, and Issuers the fingerprints of the CAs that
-	// the certificate was verified with.
+	// Hosts are the DNS names and IP addresses in the source's server certificate, and Issuers the fingerprints of the CAs
+	// that the certificate was verified with.
 	Hosts   []string `json:"hosts,omitempty"`
 	Issuers []string `json:"issuers,omitempty"`
-	// Advertised are the client URLs in its member list.
+	// Advertised are the client URLs in the source's member list.
 	Advertised []string `json:"advertised,omitempty"`
 	// Unresolved reports whether DNS did not know the name that the operator published for the trial; see Alias.DNSProbe.
 	Unresolved bool `json:"unresolved,omitempty"`

@@ -55,12 +55,13 @@ func (nodes Nodes) SeparationRulesOut(r Request, others Placement) bool {
 type Voter struct {
 	Node    string
 	Request Request
-	// Zonal means that a new node could attach its volume.
+	// Zonal means that a new node could attach the voter's volume.
 	Zonal bool
 }
 
-// Rollout simulates a rollout, from the last voter to the first. The result is nil for each that can stay on its node,
-// and for one that no node takes even without the separation, which is not this rollout's problem.
+// Rollout predicts where each voter goes when it restarts with new separation rules, from the last voter to the first.
+// The result is nil for a voter that can stay on its node. It is also nil for a voter that no node takes even without
+// the rules, because the rules are not its problem.
 func (nodes Nodes) Rollout(voters []Voter) []*state.Move {
 	placed, moves := Placement{}, make([]*state.Move, len(voters))
 	for _, v := range voters {
@@ -85,7 +86,8 @@ func (nodes Nodes) Rollout(voters []Voter) []*state.Move {
 	return moves
 }
 
-// withOpen returns the nodes as if this one took Pods. A cordon or a taint passes, and must not hide what a rule means.
+// withOpen returns the nodes as if the named node took new Pods. A cordon or a taint is temporary, and must not hide
+// whether a separation rule allows the node.
 func (nodes Nodes) withOpen(name string) Nodes {
 	opened := slices.Clone(nodes)
 	for i, n := range opened {
@@ -98,7 +100,7 @@ func (nodes Nodes) withOpen(name string) Nodes {
 
 func noRule(corev1.TopologySpreadConstraint) bool { return false }
 
-// keeping returns the request with only some rules of its separation.
+// keeping returns the request with only those separation rules for which kept is true.
 func (r Request) keeping(kept func(corev1.TopologySpreadConstraint) bool) Request {
 	r.Separation = slices.DeleteFunc(slices.Clone(r.Separation), func(rule corev1.TopologySpreadConstraint) bool {
 		return !kept(rule)

@@ -12,9 +12,9 @@ import (
 type Alarm struct {
 	// Type is etcd's name for the alarm, such as NOSPACE; see Means.
 	Type string
-	// Member is the name of the member that raised it, or its ID when it is no longer a member.
+	// Member is the name of the member that raised the alarm, or its ID if the member has been removed.
 	Member string
-	// ID of that member; 0 when etcd does not know which one it is.
+	// ID identifies the member that raised the alarm; 0 when etcd does not know which member is affected.
 	ID uint64
 }
 
@@ -25,7 +25,8 @@ type AlarmMeaning struct {
 	QuotaReached bool
 	// DataDiffers means that the member's data differs from the other members'. etcd rejects writes.
 	DataDiffers bool
-	// Fence means that another cluster is taking over this one. etcd rejects writes, but no data is corrupt.
+	// Fence means that the alarm was raised on purpose, to stop writes while another cluster takes over this one. etcd
+	// rejects writes, but no data is corrupt.
 	Fence bool
 }
 

@@ -6,36 +6,42 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Alias is a name in spec.clientService.aliases.
+// Alias is an additional Service name for clients, from spec.clientService.aliases, and what is known about that
+// Service.
 type Alias struct {
 	Name string
 	// Foreign reports whether someone else has created a Service with this name. The operator never changes it.
 	Foreign bool
 	// Headless reports whether the Service has no address of its own, or had none before it was deleted.
 	Headless bool
-	// Ports are the names of the Service's ports for clients. Without one, no EndpointSlice can lead it to the members.
+	// Ports are the names of the Service's ports for clients. Without one, no EndpointSlice can route the Service to the
+	// members.
 	Ports []string
 	// PodNames are the host names that spec.clientService.podNames lists below this Service.
 	PodNames []string
 	// Switch is the command that makes a foreign Service select the members; empty if it already does.
 	Switch string
-	// Others are the ready endpoints of a foreign Service that are not members. They are only read after a takeover.
+	// Others are the ready endpoints of a foreign Service that are not members, such as Pods of the former etcd. They are
+	// only read after a takeover.
 	Others []string
-	// StopOthers is the command that stops them; empty if it is not known.
+	// StopOthers is the command that stops the Pods behind the Others endpoints; empty if it is not known.
 	StopOthers string
-	// DNSProbe marks the name that is published only for the trial Pod to resolve. It is not in the spec.
+	// DNSProbe marks the name that is published only so that a takeover's trial Pod can test DNS. That name is not in the
+	// spec.
 	DNSProbe bool
-	// Manager may change the membership through the Pod names. It is only looked up if there are any.
+	// Manager is a program that could reach the members through PodNames, and remove them. It is only looked up if there
+	// are PodNames.
 	Manager MemberManager
-	// ReleaseErr says why its Helm release was not searched for a Manager; empty if it was, or if there is none.
+	// ReleaseErr says why the Service's Helm release was not searched for a Manager; empty if it was, or if there is none.
 	ReleaseErr string
 }
 
-// MemberManager is a program that manages the members of a source, and would remove those that it does not know.
+// MemberManager is a program that manages the members of an etcd that is being taken over, and would remove those that
+// it does not know.
 type MemberManager struct {
 	// Kind is empty if there is no such program.
 	Kind ManagerKind
-	// Name is its name, and Owner the Helm release or the API resource that it belongs to.
+	// Name is the program's name, and Owner the Helm release or the API resource that the program belongs to.
 	Name, Owner string
 }
 
@@ -46,7 +52,8 @@ type ManagerKind string
 const (
 	// ManagerHook is a hook in the latest revision of a Helm release.
 	ManagerHook ManagerKind = "hook"
-	// ManagerChart is a chart that has such a hook by default, and was installed without a Helm release to look at.
+	// ManagerChart is a chart that has a hook which removes members by default, and was installed without a Helm release
+	// to look at.
 	ManagerChart ManagerKind = "chart"
 	// ManagerOperator is the resource of another operator, which controls the Service.
 	ManagerOperator ManagerKind = "operator"
@@ -56,9 +63,9 @@ const (
 type Routes struct {
 	// ClientIP is the address of the client Service; empty until it exists.
 	ClientIP string
-	// Members are those that the client Service leads to, by slot.
+	// Members are the members that the client Service routes to, by slot.
 	Members []Route
-	// Terminating are those that it still lists, for their open connections.
+	// Terminating are the stopping members that the client Service still lists, for their open connections.
 	Terminating []Route
 }
 

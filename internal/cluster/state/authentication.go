@@ -13,7 +13,7 @@ type Authentication struct {
 	HasRestrictedUsers bool
 	// ClusterID identifies the etcd cluster whose users were last written. A restore or recovery changes it.
 	ClusterID string
-	// Outdated means that etcd's users are not known to match the present spec.access.
+	// Outdated means that etcd's users are not known to match the current spec.access.
 	Outdated bool
 	// Problem is what keeps authentication from matching the spec; zero if nothing does.
 	Problem reasons.Problem

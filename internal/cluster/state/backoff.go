@@ -17,8 +17,8 @@ type Backoff struct {
 	// At is the time of the last attempt, and Count the number of attempts in a row.
 	At    time.Time
 	Count int
-	// Target identifies what that attempt was to remove, such as a Pod's UID. While it exists, the attempt has not
-	// taken effect. It may be empty.
+	// Target identifies the object that the last attempt was to remove, such as a Pod's UID. While that object exists, the
+	// attempt has not taken effect. Target may be empty.
 	Target string
 }
 

@@ -8,7 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// countSuffix names the key of a backoff's count. Earlier releases would take a third word for a part of the target.
+// countSuffix names the key of a backoff's count. The count has its own key, because earlier releases would read a
+// third word in the value as a part of the target.
 const countSuffix = "-count"
 
 // WithBackoff returns annotations, or a ConfigMap's data, with the record under the key. A zero record adds nothing.
@@ -22,7 +23,8 @@ func WithBackoff(values map[string]string, key string, b Backoff) map[string]str
 	})
 }
 
-// BackoffIn reads such a record. One without a valid time counts as no attempt, and one without a count as the first.
+// BackoffIn reads the record that WithBackoff has stored under the key. A record without a valid time counts as no
+// attempt, and a record without a count as the first attempt.
 func BackoffIn(values map[string]string, key string) Backoff {
 	when, target, _ := strings.Cut(values[key], " ")
 	at, err := time.Parse(time.RFC3339, when)

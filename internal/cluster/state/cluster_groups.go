@@ -25,7 +25,7 @@ type Placement struct {
 
 	// While a voter's node is down or deleted:
 
-	// NoRoom reports whether no existing node could run that voter's replacement.
+	// NoRoom reports whether no existing node could run the replacement of a voter that has lost its node.
 	NoRoom bool
 	// NoSpareVolume reports whether a new node would not help either, because the PersistentVolumes are created by hand
 	// and none is known to be free.
@@ -43,7 +43,7 @@ type Placement struct {
 
 	// While too many voters share a node (CrowdedNode) or a zone (MajorityZone):
 
-	// Spare is a node that could run a member and has none.
+	// Spare is a node that could run a member, and runs none yet.
 	Spare string
 	// Movable are the members on the CrowdedNode whose volumes can be attached to Spare.
 	Movable []string
@@ -87,7 +87,7 @@ type Services struct {
 type Seeding struct {
 	// Reseeds are the records of approved recoveries, restores and takeovers.
 	Reseeds []*Reseed
-	// Holder is the Pod that keeps a reseed's new volume attached; nil if there is none.
+	// Holder is the Pod that keeps the new volume of a restore, recovery or takeover attached; nil if there is none.
 	Holder *Holder
 	// OrphanedSeedPods are the Pods that were copying data for a recovery whose record was deleted.
 	OrphanedSeedPods []SeedPod
@@ -99,7 +99,7 @@ type Seeding struct {
 	RestoreProblem string
 	// RestoreAdvice is the fix for RestoreProblem, unless that message already includes one.
 	RestoreAdvice reasons.Action
-	// Source is what is known about the etcd that the cluster takes over; nil if there is none.
+	// Source is what is known about the running etcd that the cluster takes over; nil if there is none.
 	Source *TakeoverSource
 
 	// PreviousVolumes are the PVCs that v1alpha1.AnnotationPreviousVolumes names. They are only looked up while the

@@ -61,8 +61,9 @@ func (c *Cluster) AutoCompactionPending() bool {
 		!slices.ContainsFunc(c.Members, func(m Member) bool { return m.Pod != nil && !keepsMore(m.Pod) })
 }
 
-// retainedRevisions is how many revisions such a compaction leaves. etcd does not record when a revision was written,
-// so a retention period cannot be honored. Watchers have caught up by then, because the alarm has stopped all writes.
+// retainedRevisions is how many revisions are kept when the operator compacts because AutoCompactionPending. etcd does
+// not record when a revision was written, so a retention period cannot be honored. Watchers have caught up by then,
+// because the alarm has stopped all writes.
 func (c *Cluster) retainedRevisions() int64 {
 	if a := c.AutoCompaction(); a.Mode == v1alpha1.AutoCompactionRevision {
 		return parseRetention(a.Retention)

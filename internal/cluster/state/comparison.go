@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
-// HashTask has members hash their data at a revision, one after the other.
+// HashTask is a request to have members hash their data at a revision, one after the other.
 type HashTask struct {
 	// Key names the background operation. Tasks with the same key never overlap.
 	Key      string
@@ -22,7 +22,7 @@ type HashMethod int
 const (
 	// HashAllData reads the whole database, which pauses the member's writes.
 	HashAllData HashMethod = iota
-	// HashOrUseCache does the same, unless etcd has cached a hash at a compaction to that revision.
+	// HashOrUseCache also reads the whole database, unless etcd has cached a hash at a compaction to that revision.
 	HashOrUseCache
 	// HashOneWrite reads only the write at the revision.
 	HashOneWrite
@@ -42,13 +42,13 @@ func (m Member) TooLargeToCompare() bool {
 	return m.Health == Healthy && m.Probe.DBSizeInUse > comparedSize
 }
 
-// dailyComparedSize is what a member hashes within a second even from a disk with 3,000 IOPS: bbolt reads the pages
-// of 4 KiB one by one.
+// dailyComparedSize is the largest database, in bytes, that is compared daily. A member hashes that much within a
+// second even from a disk with 3,000 IOPS: bbolt reads the pages of 4 KiB one by one.
 const dailyComparedSize = 8 << 20
 
-// ComparesDaily reports whether the members are hashed although nothing suggests a difference. That is for a bug which
-// can leave their revisions equal, if a client repeats the transaction on each member. etcd compares the hashes itself
-// at each compaction.
+// ComparesDaily reports whether the members' data is hashed once a day although nothing suggests a difference. That
+// detects an etcd bug (releases.RejectedTransaction) which can leave the revisions equal, if a client repeats the
+// transaction on each member. etcd compares the hashes itself at each compaction.
 func (c *Cluster) ComparesDaily() bool {
 	if e := c.Object.Spec.Etcd; e != nil && e.AutoCompaction != nil {
 		return false
@@ -66,9 +66,10 @@ func (m Member) AwaitsDefragmentation() bool {
 	return m.Pod == nil || m.Pod.Terminating || !m.Volume.DefragmentationRestart.Targets(string(m.Pod.UID))
 }
 
-// StoppedForDefragmentation reports whether the member's next start needs no comparison, which would stall the clients
-// that just left it. Invariant: its latest Pod is the healthy one that the operator deleted, and etcd exited cleanly.
-// The Services already leave it out, in case the new Pod crashes at once.
+// StoppedForDefragmentation reports whether the operator has stopped the member cleanly for a defragmentation. Its next
+// start then skips the comparison of its data, which would stall the clients that have just moved to other members.
+// Invariant: its latest Pod is the healthy one that the operator deleted, and etcd exited cleanly. The Services already
+// leave it out, in case the new Pod crashes at once.
 func (m Member) StoppedForDefragmentation() bool {
 	return m.Avoided && m.Defragmentations().Targets(string(m.CleanStop))
 }

@@ -25,6 +25,6 @@ type Comparison struct {
 	Pod *Pod
 	// Version is the etcd version to compare with.
 	Version string
-	// OnlyEdits limits it to what the user has edited.
+	// OnlyEdits limits the comparison to what the user has edited in the spec.
 	OnlyEdits bool
 }

@@ -24,7 +24,7 @@ const DiffersFromPeers = "found data inconsistency with peers"
 // wipedExit is longer than a sealed member takes to find out that its volume is empty.
 const wipedExit = 10 * time.Second
 
-// startTime is how long a silent member counts as starting.
+// startTime is how long a member that runs but does not respond is described as starting.
 const startTime = time.Minute
 
 // Assess fills in the health of every member and the agreed leader, from what the members answered.
@@ -91,7 +91,7 @@ func (c *Cluster) judgeProgress(m *Member, committed uint64) (Health, string) {
 	}
 }
 
-// Overloaded reports whether a member that has served receives entries faster than it applies them.
+// Overloaded reports whether a member that has been ready receives raft entries faster than it applies them.
 func (m Member) Overloaded() bool {
 	return m.Probe.Answered && m.Pod.WasReady && m.Probe.Applied+maxLag < m.Probe.Committed
 }

@@ -7,10 +7,10 @@ type Holder struct {
 	Pod         string
 	UID         types.UID
 	Terminating bool
-	// Volume is the name of the PVC, and Node where it is attached.
+	// Volume is the name of the PVC, and Node where the volume is attached.
 	Volume, Node string
-	// Locks reports whether it locks the database once that is complete, and Locked whether it has done so. An etcd on
-	// that node then waits until the Pod is deleted.
+	// Locks reports whether the Pod locks the database file once the copy is complete, and Locked whether it has done so.
+	// An etcd on that node then waits until the Pod is deleted.
 	Locks, Locked bool
 }
 

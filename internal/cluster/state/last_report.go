@@ -20,15 +20,17 @@ type LastReport struct {
 	// HasEndpoints means that the status has endpoints.
 	// Invariant: such a cluster never bootstraps again, even if its latch and volumes are lost.
 	HasEndpoints bool
-	// Version is the etcd version that it served with. A cluster that has lost its latch keeps it.
+	// Version is the etcd version that the cluster last served with. A cluster that has lost its latch keeps it.
 	Version string
-	// Ready is the condition. While it is true, there is no progress to wait for.
+	// Ready is the status of the condition Ready. While that is true, there is no progress to wait for.
 	Ready bool
-	// Down means that it was not Available, and not because it was hibernated. An edit that follows may be its fix.
+	// Down means that the cluster was not Available, other than because it was hibernated. An edit that follows may be
+	// meant to fix the outage.
 	Down bool
 	// Current means that the status describes the current generation of the spec.
 	Current bool
-	// Members tell a restarted operator why a member is avoided as slow, and name those of which nothing is left.
+	// Members is status.members. It tells a restarted operator why a member is avoided as slow, and names the members that
+	// have neither a Pod nor a PVC left.
 	Members []v1alpha1.MemberStatus
 	// Archive is the cluster's EtcdArchive. A recovery lists it as an unknown source if it no longer exists.
 	Archive string
@@ -63,19 +65,21 @@ func (c *Cluster) LastReport() LastReport {
 type Remembered struct {
 	// MemberProblems are the problems of each member, by its name.
 	MemberProblems map[string][]MemberProblem
-	// OOMKills are the kills that are still reported.
+	// OOMKills are the out-of-memory kills of members that the status still reports.
 	OOMKills []ReportedKill
 	// PodRefusal is why admission refuses a request that it might accept for a different Pod.
 	PodRefusal *reasons.Problem
 	// FullNodes are the inspections that do not fit on their nodes. The subject is the PVC.
 	FullNodes reasons.Problems
-	// UnmanagedVoters were added by hand, and count toward a quorum that is lost.
+	// UnmanagedVoters are the voters that were added to etcd by hand. They are remembered while the quorum is lost,
+	// because etcd cannot list them then.
 	UnmanagedVoters []UnmanagedMember
 	// HashesDiffer means that the members have different data, and no comparison has disproved that since.
 	HashesDiffer bool
 	// PrefixNotEnforced means that etcd has restricted users, in a release that lets them read other keys.
 	PrefixNotEnforced bool
-	// ExposedServices, such as "Service demo-client", have an external type that the operator has conceded.
+	// ExposedServices, such as "Service demo-client", have an external type, such as LoadBalancer, that someone else keeps
+	// setting and the operator no longer reverts.
 	ExposedServices []string
 
 	// AlmostFull and HistoryGrowing are the warnings about the database quota, and FullAt is their forecast.

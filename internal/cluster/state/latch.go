@@ -6,14 +6,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Latch records the bootstrap. It is created exclusively before the first Pod and lives as long as the volumes.
+// Latch is the ConfigMap NAME-latch, which records the bootstrap so that a cluster with data is never bootstrapped
+// again. Only one creation can succeed. The latch is created before the first Pod and lives as long as the volumes.
 type Latch struct {
-	// UID and ResourceVersion of the object that holds it.
+	// UID and ResourceVersion identify the ConfigMap.
 	UID             types.UID
 	ResourceVersion string
-	// Owner is the UID of the EtcdCluster that owns it; empty with reclaimPolicy Retain.
+	// Owner is the UID of the EtcdCluster that owns the ConfigMap; empty with reclaimPolicy Retain.
 	Owner types.UID
-	// Prunable reports whether a tool such as Argo CD may mistake it for one of its own objects and delete it.
+	// Prunable reports whether a tool such as Argo CD may mistake the ConfigMap for one of its own objects and delete it.
 	Prunable bool
 	// Terminating reports whether the object is being deleted.
 	Terminating bool
@@ -21,7 +22,7 @@ type Latch struct {
 	Generation int64
 	// Since is when this generation began.
 	Since time.Time
-	// Origin says where its first data came from, for the status. It is empty if that is unknown.
+	// Origin says where the cluster's first data came from, for the status. It is empty if that is unknown.
 	Origin string
 	// Token is etcd's --initial-cluster-token, unique to this generation.
 	Token string
@@ -35,13 +36,14 @@ type Latch struct {
 	Canaries Canaries
 	// LogSince is the earliest minor version, such as "3.6", whose entries may be in the members' logs; empty if unknown.
 	LogSince string
-	// Snapshots are the members that have saved a snapshot since then, so their logs hold no entries from an earlier minor
-	// version.
+	// Snapshots are the members that have saved a raft snapshot since the last minor upgrade, so their logs hold no
+	// entries from an earlier minor version.
 	Snapshots []uint64
 	// Saving reports whether etcd's downgrade was enabled only to force snapshots, and no member has been given the lower
 	// minor version since.
 	Saving bool
-	// RaftSnapshot is zero unless a member runs an etcd that can forget its voters.
+	// RaftSnapshot tracks the raft snapshot that all voters must save. It is zero unless a member runs an etcd release
+	// that can forget its voters (releases.StaleVoters).
 	RaftSnapshot RaftSnapshot
 	// StaleVoters are the members that were seen to have forgotten a membership change.
 	StaleVoters []uint64
@@ -54,7 +56,7 @@ type Latch struct {
 	Learners Backoff
 	// Formed reports whether a quorum of sealed members was ever seen. From then on nothing is bootstrapped again.
 	Formed bool
-	// ClusterID that etcd derives from InitialCluster and Token.
+	// ClusterID is the ID that etcd derives from InitialCluster and Token.
 	ClusterID uint64
 }
 
@@ -62,5 +64,6 @@ type Latch struct {
 // bootstrapped again.
 func (c *Cluster) Formed() bool { return c.Latch != nil && c.Latch.Formed }
 
-// NeverLaunched reports whether no member of its cluster can have run.
+// NeverLaunched reports whether no member of the latch's cluster can have run, because no volume or Pod was created for
+// one.
 func (l *Latch) NeverLaunched() bool { return !l.Formed && len(l.Launched) == 0 }

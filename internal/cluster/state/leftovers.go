@@ -19,14 +19,14 @@ type Leftovers struct {
 type CopiedPod struct {
 	Name string
 	UID  types.UID
-	// From is the original's namespace.
+	// From is the namespace of the original Pod.
 	From        string
 	Terminating bool
 	// Initializing reports whether an init container has yet to finish. Velero restores files meanwhile.
 	Initializing bool
 }
 
-// ForeignObject carries the cluster's label or name, but is not used by it.
+// ForeignObject carries the cluster's label or name, but the cluster does not use the object.
 type ForeignObject struct {
 	Kind string
 	Name string

@@ -16,27 +16,29 @@ type Member struct {
 	ID uint64
 	// Listed reports whether etcd lists the member (see Etcd.Listed).
 	Listed bool
-	// PeerURL is the URL at which etcd lists it; empty while the list is unknown.
+	// PeerURL is the URL at which etcd lists the member; empty while the list is unknown.
 	PeerURL string
-	// Learner reports whether it is listed as a learner.
+	// Learner reports whether etcd lists the member as a learner.
 	Learner bool
-	// Started reports whether it has published its client URLs: it ran with its volume at least once.
+	// Started reports whether the member has published its client URLs, which means that it ran with its volume at least
+	// once.
 	Started bool
-	// Launched reports whether its volume (or Pod, when ephemeral) was created before, or may have been.
+	// Launched reports whether the member's volume (or Pod, when ephemeral) was created before, or may have been.
 	Launched bool
-	// Pod of this incarnation; nil when there is none.
+	// Pod is the Pod that was created for this member ID; nil when there is none.
 	Pod *Pod
-	// NoPodSince is when the operator first saw it without a Pod; zero while it has one.
+	// NoPodSince is when the operator first saw the member without a Pod; zero while it has one.
 	NoPodSince time.Time
-	// Volume of this incarnation; nil when there is none, and always with ephemeral storage.
+	// Volume is the PVC that was created for this member ID; nil when there is none, and always with ephemeral storage.
 	Volume *Volume
 	// Probe is what the member answered.
 	Probe Probe
-	// RaftVoters says whether its raft has the listed members.
+	// RaftVoters says whether the member's raft configuration has the members that etcd lists.
 	RaftVoters RaftVoters
-	// Process is only checked while the member runs and does not answer.
+	// Process says why etcd does not answer, such as being hung or busy. It is only checked while the member runs and does
+	// not answer.
 	Process Process
-	// Certificates are the certificates that it was seen serving.
+	// Certificates are the certificates that the member was seen serving.
 	Certificates ServedCertificates
 	// Peer says whether the leader hears from the member, when it does not answer the operator.
 	Peer Peer
@@ -50,17 +52,20 @@ type Member struct {
 	// ShutDown reports whether an etcd that is being stopped for its removal has left both its clients and raft. The
 	// kubelet reports its exit up to 2 s later.
 	ShutDown bool
-	// Links are the peers that it reports as connected; nil if its metrics were not read. See Etcd.LinksRead.
+	// Links are the IDs of the peers that the member reports as connected; nil if its metrics were not read. See
+	// Etcd.LinksRead.
 	Links map[uint64]bool
-	// MetricsTooLarge reports whether the last metrics from its Pod exceeded the operator's limits.
+	// MetricsTooLarge reports whether the last metrics from the member's Pod exceeded the operator's limits.
 	MetricsTooLarge bool
-	// Hash is the hash of its data. It is nil except during a corruption alarm and for Cluster.ToCompare.
+	// Hash is the hash of the member's data. It is nil except during a corruption alarm and for Cluster.ToCompare.
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.
 	Defragmentation Operation
-	// CleanStop is the UID of its latest Pod if the operator saw that Pod's etcd shut down cleanly, and otherwise empty.
+	// CleanStop is the UID of the member's latest Pod if the operator saw that Pod's etcd shut down cleanly, and otherwise
+	// empty.
 	CleanStop types.UID
-	// Slowness is what reads through it have shown, and Avoided reports whether its Service leaves it out.
+	// Slowness says whether reads through the member are late. Avoided reports whether the operator has taken the member
+	// out of the Services for clients.
 	Slowness Slowness
 	Avoided  bool
 	// OOMKill is when etcd was last OOM-killed with the memory that it has now; nil if that was over an hour ago.
@@ -88,10 +93,12 @@ func (h Health) String() string {
 	return [...]string{"Unhealthy", "Unknown", "Healthy"}[h]
 }
 
-// Sealed reports whether the member can never again start empty under its ID.
+// Sealed reports whether the member's Pod and records are marked as having run, so that the member can never again
+// start with an empty volume under its ID.
 func (m Member) Sealed() bool { return m.Pod != nil && m.Pod.Sealed && m.RecordedStarted() }
 
-// RecordedStarted reports whether the record of the incarnation (volume, or Pod when ephemeral) says that it ran.
+// RecordedStarted reports whether an annotation on the member's PVC, or on its Pod with ephemeral storage, says that
+// the member has run.
 func (m Member) RecordedStarted() bool {
 	if m.Volume != nil {
 		return m.Volume.Started
@@ -119,7 +126,8 @@ func (m Member) Surge() bool {
 	return m.Pod != nil && m.Pod.Surge
 }
 
-// ScaledDown reports whether a scale-down has removed a member from a lower slot, and has kept this one.
+// ScaledDown reports whether a scale-down has kept this member and removed one with a lower number, so that this
+// member's number is beyond spec.replicas.
 func (m Member) ScaledDown() bool {
 	if m.Volume != nil {
 		return m.Volume.ScaledDown
@@ -127,7 +135,7 @@ func (m Member) ScaledDown() bool {
 	return m.Pod != nil && m.Pod.ScaledDown
 }
 
-// Probe is what a member answered.
+// Probe is what a member answered to the operator's status request and test reads.
 type Probe struct {
 	// Answered reports whether the member answered at all; the other fields mean nothing otherwise.
 	Answered  bool
@@ -138,7 +146,7 @@ type Probe struct {
 	Term      uint64
 	Committed uint64
 	Applied   uint64
-	// Revision is the latest revision of its data.
+	// Revision is the latest revision of the member's data.
 	Revision int64
 	Learner  bool
 	// DBSize, DBSizeInUse and Quota in bytes. Quota is 0 before etcd 3.6, which does not report it.
@@ -146,88 +154,92 @@ type Probe struct {
 	DBSizeInUse int64
 	Quota       int64
 	Errors      []string
-	// StorageVersion is the minor version that can open its data, such as "3.6.0"; empty with etcd 3.5.
+	// StorageVersion is the minor version that can open the member's data, such as "3.6.0"; empty with etcd 3.5.
 	StorageVersion string
 	// DowngradeTarget is the minor to which a downgrade is enabled; empty when none is, and with etcd 3.5.
 	DowngradeTarget string
 	// Stalled reports whether a linearizable read through this voter failed while the cluster served.
 	Stalled bool
-	// Reads counts such reads, and ReadTime is how long the slowest took.
+	// Reads counts the linearizable test reads through this member, and ReadTime is how long the slowest took.
 	Reads    int
 	ReadTime time.Duration
-	// PingTime is how long it took for a request that needs neither its disk nor a peer; zero if none succeeded. Such
+	// PingTime is the duration of a request that needs neither the member's disk nor a peer; zero if none succeeded. Such
 	// requests are only made after a late read.
 	PingTime time.Duration
-	// Err says why it did not answer.
+	// Err says why the member did not answer.
 	Err string
-	// Late reports whether it is connected but did not respond in time. No event signals when it responds again.
+	// Late reports whether the member is connected but did not respond in time. No event signals when it responds again.
 	Late bool
-	// Refused means that its machine responded, and nothing listens on the port.
+	// Refused means that the connection was refused: the member's machine responded, and nothing listens on the port.
 	Refused bool
-	// Forbidden reports whether it refused to answer because the operator is not one of its users.
+	// Forbidden reports whether the member refused to answer because the operator is not one of its users.
 	Forbidden bool
 }
 
 // Alive reports whether the process answered any request.
 func (p Probe) Alive() bool { return p.Answered || p.PingTime > 0 }
 
-// Volume is a PersistentVolumeClaim and what it records about the incarnation whose data it holds.
+// Volume is a PersistentVolumeClaim and what its annotations record about the member whose data it holds.
 type Volume struct {
 	Name            string
 	UID             types.UID
 	ResourceVersion string
-	// Owner is the UID of the EtcdCluster that owns it; empty with reclaimPolicy Retain.
+	// Owner is the UID of the EtcdCluster that owns the PVC; empty with reclaimPolicy Retain.
 	Owner types.UID
-	// Prunable reports whether a tool such as Argo CD may mistake it for one of its own objects and delete it.
+	// Prunable reports whether a tool such as Argo CD may mistake the PVC for one of its own objects and delete it.
 	Prunable bool
 	Slot     int
-	// Generation of the bootstrap that it belongs to.
+	// Generation is the bootstrap attempt that the volume belongs to; see Latch.Generation.
 	Generation int64
 	// Token and Size repeat the latch, so that a lost latch can be restored.
 	Token     string
 	Size      int
 	ClusterID uint64
 	MemberID  uint64
-	// Version of etcd that last ran on it, or is about to.
+	// Version is the etcd version that last ran on the volume, or is about to.
 	Version string
 	PeerURL string
-	// Started reports whether the member was seen running on it. From then on it must never start empty.
+	// Started reports whether the member was seen running on the volume. From then on, the member must never start empty.
 	Started bool
-	// Unused reports whether etcd had never run on it when the operator deleted its last Pod, or that Pod was refused.
+	// Unused reports whether etcd had never run on the volume when the operator deleted its last Pod, or that Pod was
+	// refused.
 	Unused bool
 	// Authentication is the jobs.InitialAuthentication that a restore or recovery gave the database.
 	Authentication string
-	// Retiring is recorded before the member's removal is sent.
+	// Retiring means that the operator has begun to remove the member. It is recorded before the request is sent to etcd.
 	Retiring bool
-	// Retired is recorded once a linearizable list lacks the member: it must never be started again.
+	// Retired means that the member has been removed, so that etcd must never start on this volume again. It is recorded
+	// once a linearizable member list lacks the member.
 	Retired bool
 	// Surge reports whether the member was added beyond the wanted number of voters.
 	Surge bool
-	// ScaledDown reports whether a scale-down has left the member in a slot beyond that number.
+	// ScaledDown reports whether a scale-down has left the member with a number beyond spec.replicas.
 	ScaledDown bool
-	// PersistentVolume that it is bound to, and the one that it recorded; they differ when a backup tool re-created it.
+	// PersistentVolume is the volume that the PVC is bound to, and RecordedPersistentVolume the one that its annotation
+	// names. They differ when a backup tool has recreated the PVC.
 	PersistentVolume         string
 	RecordedPersistentVolume string
 	// CopiedFrom is the namespace for which the PVC was created; empty if that is its own.
 	CopiedFrom string
-	// Node on which its last Pod ran, and what was known about that node when it was last ready.
+	// Node is where the member's last Pod ran, and NodeDrain is what was known about that node when it was last ready.
 	Node        string
 	NodeDrain   NodeDrain
 	Terminating bool
-	// Deleted is when its deletion was requested; zero unless it is Terminating.
+	// Deleted is when the PVC's deletion was requested; zero unless Terminating is set.
 	Deleted time.Time
-	// NoneFree reports whether its Pod waits for a hand-made PersistentVolume.
+	// NoneFree reports whether the PVC's Pod is pending because none of the hand-made PersistentVolumes is free.
 	NoneFree bool
 	// PVGone reports whether Kubernetes found the PVC's PersistentVolume missing, or bound to another PVC.
 	PVGone bool
-	// PV is its PersistentVolume; nil if it has none yet, or the operator has no permission to read it.
+	// PV is the PVC's PersistentVolume; nil if the PVC is not bound yet, or the operator has no permission to read it.
 	PV *PV
-	// Evidence reports whether its data may differ from the cluster's, or made etcd crash. It outlives its member.
+	// Evidence means that the PVC is kept for investigation after its member's removal, because its data may differ from
+	// the cluster's, or made etcd crash.
 	Evidence bool
-	// Diverged reports whether such a volume may hold acknowledged writes that the cluster lacks.
+	// Diverged reports whether a volume that is kept as Evidence may hold acknowledged writes that the cluster lacks.
 	Diverged bool
-	// StorageClass is the class that it was created with; empty if none was requested. ActualStorageClass is the class
-	// that it has, such as the default class or one that an admission webhook set.
+	// StorageClass is the class that the operator requested; empty if none was requested. ActualStorageClass is the class
+	// that the PVC has, such as the default class or one that an admission webhook set.
 	StorageClass       string
 	ActualStorageClass string
 	// ClassMissing reports whether no StorageClass is named ActualStorageClass. It is only checked while the scheduler
@@ -236,7 +248,7 @@ type Volume struct {
 	// Provisioner is the storage driver that Kubernetes has asked for the volume; empty until it has.
 	Provisioner string
 	// Request is the size that the PVC requests, and Capacity the size of its volume, both in bytes. Capacity is 0 until
-	// it is bound.
+	// the PVC is bound.
 	Request  int64
 	Capacity int64
 	// SizeInSpec is the largest storage.size, in bytes, that the spec has asked for since this volume (or the one it was
@@ -257,7 +269,7 @@ type Volume struct {
 type NodeDrain struct {
 	// Cordoned reports whether the node was cordoned, or an autoscaler was about to remove it.
 	Cordoned bool
-	// Stopped reports whether its kubelet had stopped the member, which has had no node since.
+	// Stopped reports whether the node's kubelet had stopped the member, which has had no node since.
 	Stopped bool
 	// ZoneDown reports whether the node's whole zone was down, and has had no ready node since.
 	ZoneDown bool
@@ -273,7 +285,7 @@ func (v Volume) Rebound() bool {
 // NeverBound reports whether the PVC has never had a PersistentVolume, and so holds no data.
 func (v Volume) NeverBound() bool { return v.PersistentVolume == "" && !v.Rebound() && !v.Started }
 
-// Rebound reports whether the member has a volume that is rebound.
+// Rebound reports whether the member's PVC is now bound to another PersistentVolume, whose data may be an older copy.
 func (m Member) Rebound() bool { return m.Volume != nil && m.Volume.Rebound() }
 
 // CopiedFrom is the namespace from which the members' PVCs were copied; empty if they were created here.

@@ -19,7 +19,7 @@ const (
 	PeerActive
 )
 
-// Hash of a member's data. Two members agree when all of it is equal.
+// Hash is the hash of a member's data. Two members have the same data when all fields are equal.
 type Hash struct {
 	// Value is the hash of the keys up to Revision, without those that were compacted away up to Compacted.
 	Value     uint32

@@ -1,6 +1,6 @@
 package state
 
-// Replacement stands for the successor of a voter that lacks its node, in the place of a member's name.
+// Replacement is used instead of a member's name for the new member that would replace a voter whose node is down.
 const Replacement = "the replacement"
 
 // LowestVoter returns the Pod with the lowest priority among the voters that hold a node, leaving out the named member.

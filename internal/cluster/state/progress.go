@@ -8,13 +8,13 @@ import (
 
 // Process is what the operator found out about a running etcd that does not answer on its client port.
 type Process struct {
-	// HungSince is when it began accepting connections without replying to the liveness check; zero if it is not hung.
+	// HungSince is when etcd began accepting connections without replying to the liveness check; zero if it is not hung.
 	HungSince time.Time
-	// EmptySince is when it became idle without ever having received data; zero otherwise.
+	// EmptySince is when etcd became idle without ever having received data; zero otherwise.
 	EmptySince time.Time
-	// Busy is the long operation that blocks it, such as "defragmenting its database"; empty when none is known.
+	// Busy is the long operation that blocks etcd, such as "defragmenting its database"; empty when none is known.
 	Busy string
-	// Leaderless reports whether its metrics show that it knows no leader.
+	// Leaderless reports whether etcd's metrics show that it knows no leader.
 	Leaderless bool
 }
 

@@ -10,56 +10,61 @@ import (
 type PV struct {
 	// Gone reports whether no PersistentVolume of this name exists, or it is bound to another PVC.
 	Gone bool
-	// Terminating reports whether it is being deleted. It remains until the PVC is deleted.
+	// Terminating reports whether the PersistentVolume is being deleted. It remains until the PVC is deleted.
 	Terminating bool
 	// Path is the directory of a local volume on its node.
 	Path string
 	// Searched reports whether Hosts were looked up. That happens if the member is unhealthy, its node was deleted, or the
 	// spec excludes its node.
 	Searched bool
-	// Hosts are the existing nodes to which it can be attached, by name.
+	// Hosts are the existing nodes to which the volume can be attached, by name.
 	Hosts []string
-	// Zonal reports whether it is tied to something that nodes share, such as a zone, instead of a single node. Another
-	// such node may still be added.
+	// Zonal reports whether the volume is tied to something that nodes share, such as a zone, instead of a single node.
+	// Another such node may still be added.
 	Zonal bool
 	// Excluded reports whether there are Hosts, but spec.podTemplate (NodeSelector, required node affinity) allows none of
 	// them. A new Pod could not be scheduled.
 	Excluded bool
-	// Skewed reports whether a scale-down has left the voters so uneven that required separation allows none of the nodes
-	// that can attach it. A new Pod could not be scheduled until the move back has added a member.
+	// Skewed reports whether a scale-down has left the voters spread so unevenly that the required spread constraints
+	// allow none of the nodes that can attach the volume. A new Pod could not be scheduled until the operator has added a
+	// member elsewhere.
 	Skewed bool
-	// Move is nil unless an unproven template has new rules to keep members apart, and the member could not restart with
-	// it on its node.
+	// Move says where the member would have to go in the current rollout. It is nil unless the spec has new anti-affinity
+	// or spread constraints, and the member could not restart with them on its node.
 	Move *Move
 }
 
-// Move is where a member would go in a rollout that keeps members apart.
+// Move is the prediction for a member that has to change nodes, because a rollout adds anti-affinity or spread
+// constraints.
 type Move struct {
-	// Nodes selects those that can attach its volume; nil if all can.
+	// Nodes selects the nodes that can attach the member's volume; nil if all can.
 	Nodes *corev1.NodeSelector
-	// Blocked reports whether none of the existing nodes is known to take it.
+	// Blocked reports whether no existing node is known to accept the member's new Pod.
 	Blocked bool
-	// NewNodeHelps reports whether, besides, one more node that can attach its volume would satisfy the rules.
+	// NewNodeHelps reports whether the move is Blocked, but one more node that can attach the member's volume would
+	// satisfy the rules.
 	NewNodeHelps bool
-	// AwaitsProof reports whether it is blocked only because its placeholder has not got an existing node that fits.
+	// AwaitsProof reports whether an existing node seems to fit, and the move is Blocked only because the member's
+	// placeholder Pod has not been scheduled there. The node may be full of other applications.
 	AwaitsProof bool
-	// NodeClosed reports whether it is blocked, and could stay if its node took Pods.
+	// NodeClosed reports whether the move is Blocked only because the member's present node takes no new Pods, as when it
+	// is cordoned or tainted. Otherwise the member could restart where it is.
 	NodeClosed bool
 }
 
-// MustMove reports whether it is known to have a Move.
+// MustMove reports whether the member on this volume must change nodes in the current rollout. The PV may be nil.
 func (d *PV) MustMove() bool { return d != nil && d.Move != nil }
 
-// IsSkewed reports whether the member's volume is known to be Skewed.
+// IsSkewed reports whether the required spread would leave the member no node for a new Pod; see PV.Skewed.
 func (m Member) IsSkewed() bool { return m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Skewed }
 
-// IsZonal reports whether it is known to be Zonal.
+// IsZonal reports whether the volume is known to be attachable to several nodes, such as those of a zone.
 func (d *PV) IsZonal() bool { return d != nil && d.Zonal }
 
-// IsLocal reports whether it is known to be tied to a single node, and so to be deleted with that machine.
+// IsLocal reports whether the volume is known to be tied to a single node, and so to be deleted with that machine.
 func (d *PV) IsLocal() bool { return d != nil && !d.Gone && !d.Zonal }
 
-// NoNode reports whether no node exists to which it can be attached.
+// NoNode reports whether no node exists to which the volume can be attached.
 func (d *PV) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
 
 // OnLocalVolume reports whether the member's volume is known to be local.

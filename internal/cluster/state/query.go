@@ -87,7 +87,7 @@ func (c *Cluster) AllVotersHealthy() bool {
 	return len(c.Members) > 0
 }
 
-// UnhealthyVoters names the voters that are not healthy, each reason once; empty when all are.
+// UnhealthyVoters returns a text that names the unhealthy voters, and gives each reason once; empty when all are.
 func (c *Cluster) UnhealthyVoters() string {
 	var unhealthy []Member
 	for _, m := range c.Voters() {
@@ -145,21 +145,22 @@ func (c *Cluster) HasForeignObject(kind, name string) bool {
 	return slices.ContainsFunc(c.Leftovers.Foreign, func(o ForeignObject) bool { return o.Kind == kind && o.Name == name })
 }
 
-// SlotHeld reports whether a Pod of another incarnation holds the slot's name.
+// SlotHeld reports whether the Pod of a former member still has the name that a new member in this slot needs.
 func (c *Cluster) SlotHeld(slot int) bool {
 	holds := func(p Pod) bool { return p.Slot == slot }
 	return slices.ContainsFunc(c.Leftovers.Pods, holds) ||
 		slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool { return slices.ContainsFunc(r.Strays, holds) })
 }
 
-// SlotOccupied reports whether a member, or any Pod of the slot's name, holds the slot.
+// SlotOccupied reports whether the slot (the number in a member's name) is used by a member, or by any Pod with that
+// name.
 func (c *Cluster) SlotOccupied(slot int) bool {
 	return c.SlotHeld(slot) || c.HasForeignObject("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
 		slices.ContainsFunc(c.Members, func(m Member) bool { return m.Slot == slot })
 }
 
-// FreeSlot is the lowest slot that nothing holds. Slots with a member Service come first, because clients know those
-// names.
+// FreeSlot returns the lowest unused number for a new member's name. Slots with a member Service come first, because
+// clients know those names.
 func (c *Cluster) FreeSlot() int {
 	known := slices.Sorted(slices.Values(c.MemberServices))
 	if i := slices.IndexFunc(known, func(slot int) bool { return !c.SlotOccupied(slot) }); i >= 0 {
@@ -172,7 +173,7 @@ func (c *Cluster) FreeSlot() int {
 	}
 }
 
-// MembersWith returns the members for which is reports true.
+// MembersWith returns the members that satisfy the predicate.
 func (c *Cluster) MembersWith(is func(Member) bool) []Member {
 	var found []Member // usually none, and a member is too large to copy needlessly
 	for _, m := range c.Members {

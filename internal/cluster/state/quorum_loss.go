@@ -18,17 +18,19 @@ type QuorumLoss struct {
 	Survivors []Survivor `json:"survivors,omitempty"`
 	// Missing are the voters whose data is gone or cannot be read.
 	Missing []Missing `json:"missing"`
-	// Chosen is the ID of the survivor whose data is used; 0 if the source is no survivor.
+	// Chosen is the ID of the survivor whose data is used; 0 if the data comes from an archive or a retained PVC, or if
+	// there is none.
 	Chosen uint64 `json:"chosen,omitempty"`
 	// Sources are all places that may hold data, best first, and Source is the name of the one that is used. It is empty
 	// if none is proposed. Earlier releases recorded neither.
 	Sources []DataSource `json:"sources,omitempty"`
 	Source  string       `json:"source,omitempty"`
-	// AnyVolume means that the user approved the best of the rebound volumes before they could be read.
+	// AnyVolume means that the user approved the best of the volumes that a backup tool has restored (Volume.Rebound),
+	// before they could be read.
 	AnyVolume bool `json:"anyVolume,omitempty"`
-	// DropLeasedKeys is spec.recovery.leasedKeys at the time of the consent.
+	// DropLeasedKeys is spec.recovery.leasedKeys at the time of the approval.
 	DropLeasedKeys bool `json:"dropLeasedKeys,omitempty"`
-	// InsteadOf is the Reseed.To of an attempt with another source, which this recovery cancels.
+	// InsteadOf identifies an earlier recovery from another source, which this recovery cancels, by its Reseed.To.
 	InsteadOf string `json:"insteadOf,omitempty"`
 	// Uninspected means that the members still run on rebound volumes, so the newest log is not known yet. No recovery
 	// begins from such a loss.
@@ -39,18 +41,18 @@ type QuorumLoss struct {
 type Survivor struct {
 	Name     string `json:"name"`
 	MemberID uint64 `json:"memberID"`
-	// Volume is its PVC, and PersistentVolume is what the PVC is bound to.
+	// Volume is the member's PVC, and PersistentVolume is what the PVC is bound to.
 	Volume           string    `json:"volume"`
 	VolumeUID        types.UID `json:"volumeUID"`
 	PersistentVolume string    `json:"persistentVolume,omitempty"`
-	// Version of etcd that can read it.
+	// Version is the etcd version that can read the data.
 	Version   string `json:"version"`
 	LastTerm  uint64 `json:"lastTerm"`
 	LastIndex uint64 `json:"lastIndex"`
 	Commit    uint64 `json:"commit"`
 	// Rebound reports whether the data came back on another PersistentVolume.
 	Rebound bool `json:"rebound,omitempty"`
-	// Unstartable means that the data can be salvaged, but its member cannot run on it.
+	// Unstartable means that a recovery can read the data, but its member cannot run on it.
 	Unstartable bool `json:"unstartable,omitempty"`
 }
 
@@ -59,7 +61,7 @@ type Missing struct {
 	// Name of the member, or its ID when the name is not known.
 	Name     string `json:"name"`
 	MemberID uint64 `json:"memberID"`
-	// Node on which it last ran; empty when that is not known.
+	// Node is where the member last ran; empty when that is not known.
 	Node string `json:"node,omitempty"`
 	// NodeDown reports whether the node no longer exists or is out of service, so that the member cannot run there.
 	NodeDown bool `json:"fenced,omitempty"`
@@ -70,7 +72,7 @@ type Missing struct {
 	NoNode bool `json:"noNode,omitempty"`
 	// Inspected means that an inspection found the volume unusable. Its etcd may respond all the same.
 	Inspected bool `json:"inspected,omitempty"`
-	// Why its data counts as lost, as a part of a sentence.
+	// Why says why the member's data counts as lost, as a part of a sentence.
 	Why string `json:"why"`
 }
 

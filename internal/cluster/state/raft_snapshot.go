@@ -20,9 +20,10 @@ const (
 	// maxPadding is the highest snapshot-count that is reached by adding entries. It is etcd's default. Above it, the
 	// cluster version is lowered for a few seconds, which also forces a snapshot but needs all members.
 	maxPadding = 10000
-	// downgradePatience is how long that may take before entries are added after all. etcd's monitor runs every 4 s.
+	// downgradePatience is how long lowering the cluster version may take, before the operator adds log entries instead.
+	// etcd's monitor runs every 4 s.
 	downgradePatience = time.Minute
-	// SnapshotDowngrade is the minor version to which the cluster version is lowered.
+	// SnapshotDowngrade is the minor version to which the cluster version is lowered to force a raft snapshot.
 	SnapshotDowngrade = "3.5"
 )
 
@@ -32,9 +33,9 @@ type RaftSnapshot struct {
 	Voters string `json:"voters"`
 	// Index is a raft index at which that membership was in effect. It is 0 once all voters have saved a later snapshot.
 	Index uint64 `json:"index,omitempty"`
-	// Count is the highest snapshot-count that a member has had since then.
+	// Count is the highest snapshot-count that a member has had since Index.
 	Count int64 `json:"count"`
-	// FirstSaved reports whether all voters have saved such a snapshot before.
+	// FirstSaved reports whether all voters have saved a snapshot at the operator's request before.
 	FirstSaved bool `json:"firstSaved,omitempty"`
 	// Since is when the operator began to wait for a downgrade, in Unix seconds, and Downgraded whether it asked for one.
 	Since      int64 `json:"since,omitempty"`
@@ -53,7 +54,7 @@ type SnapshotTask struct {
 	Wait bool
 }
 
-// SnapshotTask returns the next task of a cluster that has formed.
+// SnapshotTask returns what to do next so that all voters save a raft snapshot. The cluster must have formed.
 func (c *Cluster) SnapshotTask() SnapshotTask {
 	t := SnapshotTask{Record: c.Latch.RaftSnapshot}
 	healthy := c.HealthyVoters()
@@ -112,8 +113,8 @@ func (c *Cluster) ExceedsSnapshotCount(m Member) bool {
 	return m.Pod != nil && m.Pod.SnapshotCount > maxPadding && c.MaxSnapshotCount() != 0
 }
 
-// mayForgetVoters reports whether a member has a release with the bug, or is about to be upgraded to one. A downgrade
-// saves a snapshot by itself.
+// mayForgetVoters reports whether a member has a release with the bug releases.StaleVoters, or is about to be upgraded
+// to one. A downgrade saves a snapshot by itself.
 func (c *Cluster) mayForgetVoters() bool {
 	affected := releases.StaleVoters.Affects
 	return slices.ContainsFunc(c.Members, func(m Member) bool {
@@ -180,7 +181,7 @@ func (r RaftSnapshot) savedBy(m Member) bool {
 	return m.Probe.Applied >= r.savedAt() || (r.Downgraded && releases.Minor(m.Probe.StorageVersion) == SnapshotDowngrade)
 }
 
-// padLog asks for the entries that clients have not written meanwhile.
+// padLog asks for as many raft entries as are still missing to trigger a snapshot, after what clients have written.
 func (c *Cluster) padLog(t *SnapshotTask) {
 	t.Entries = t.Record.savedAt() - min(t.Record.savedAt(), c.highestCommitted())
 	t.Wait = !t.Record.FirstSaved

@@ -22,13 +22,14 @@ type DataSource struct {
 	// Name is the source's name in v1alpha1.RecoverySource.
 	Name  string               `json:"name"`
 	State v1alpha1.SourceState `json:"state"`
-	// Reason says why it cannot be used, or what else the user should know.
+	// Reason says why the source cannot be used, or what else the user should know.
 	Reason string `json:"reason,omitempty"`
-	// Checked is what the witnesses say; see podresult.DataCheck.
+	// Checked says whether the other sources confirm or contradict this one; see podresult.DataCheck.
 	Checked string `json:"checked,omitempty"`
-	// ClusterID is the cluster whose history it holds, or 0 if that is not known. Revisions compare only within one.
+	// ClusterID is the cluster whose data the source holds, or 0 if that is not known. Revisions are only comparable
+	// within one cluster.
 	ClusterID uint64 `json:"clusterID,omitempty"`
-	// Revision, Keys, Leased, Content and Time are those of its DataReport.
+	// Revision, Keys, Leased, Content and Time come from the source's podresult.DataReport.
 	Revision int64     `json:"revision,omitempty"`
 	Keys     int       `json:"keys,omitempty"`
 	Leased   int       `json:"leased,omitempty"`
@@ -37,13 +38,14 @@ type DataSource struct {
 	// Size and Minor also come from the DataReport. They decide whether the new cluster can hold and open the data.
 	Size  int64  `json:"size,omitempty"`
 	Minor string `json:"minor,omitempty"`
-	// EndedBy names the rollback or recovery that replaced its cluster; empty for the latest history.
+	// EndedBy names the rollback or recovery that replaced the source's cluster; empty for the latest history.
 	EndedBy string `json:"endedBy,omitempty"`
 	// Buffered is the last revision that an archive's archiver has received but not stored; 0 if it has stored all.
 	Buffered int64 `json:"buffered,omitempty"`
 	// Reached is the last revision of an archive that can be restored only up to an earlier one; otherwise 0.
 	Reached int64 `json:"reached,omitempty"`
-	// Continued means that only recoveries lead from its cluster to the lost one, so that none of its data was discarded.
+	// Continued means that only recoveries lead from the source's cluster to the lost one, so that none of its data was
+	// discarded.
 	Continued bool `json:"continued,omitempty"`
 	// Rival is the other side of a known or possible fork, whose writes a recovery from this source gives up.
 	Rival Rival `json:"rival,omitzero"`
@@ -160,8 +162,8 @@ func (c *Cluster) VolumeByUID(uid types.UID) *Volume {
 	return nil
 }
 
-// SalvageVersion is the release that reads a volume: the desired one, unless the volume records another minor version.
-// That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
+// SalvageVersion is the etcd release with which a recovery reads a volume: the desired one, unless the volume records
+// another minor version. That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
 func (c *Cluster) SalvageVersion(v *Volume) string {
 	if v != nil && v.Version != "" && releases.Minor(v.Version) != releases.Minor(c.Version()) {
 		return v.Version

@@ -2,10 +2,11 @@ package state
 
 import "k8s.io/apimachinery/pkg/types"
 
-// Reseed is the one mechanism behind a restore, a recovery and a takeover: a Pod seeds a new volume with data, and the
-// latch switches to a new cluster that starts on it. Its stored record and its steps are named after the recovery.
+// Reseed is the record of a restore, a recovery or a takeover. All three work alike: a Pod copies data to a new volume,
+// and the latch switches to a new cluster that starts on it. Its stored record and its steps are named after the
+// recovery.
 type Reseed struct {
-	// UID and ResourceVersion of the object that holds the record.
+	// UID and ResourceVersion identify the ConfigMap that holds the record, and Object is its name.
 	UID             types.UID
 	ResourceVersion string
 	Object          string
@@ -19,7 +20,7 @@ type Reseed struct {
 	Confirmed []string
 	// From is the token of the lost cluster, and To is the token of the cluster that replaces it.
 	From, To string
-	// Generation and Size of the new cluster's bootstrap; Version of its etcd.
+	// Generation and Size describe the new cluster's bootstrap, as in Latch, and Version is its etcd version.
 	Generation int64
 	Size       int
 	Version    string
@@ -33,9 +34,9 @@ type Reseed struct {
 	// Takeover is the progress of a restore that takes over a running etcd.
 	Takeover Takeover
 
-	// Volume of the new cluster, which is seeded with the data; nil when there is none yet.
+	// Volume is the new cluster's first PVC, to which the data is copied; nil when there is none yet.
 	Volume *Volume
-	// SeedPod is the Pod that seeds Volume; nil when there is none.
+	// SeedPod is the Pod that copies the data to Volume; nil when there is none.
 	SeedPod *SeedPod
 	// Former are the lost cluster's volumes that are not yet marked as kept, after the latch has switched to the new
 	// cluster.
@@ -75,7 +76,8 @@ func (r *Reseed) Outgrown() int64 {
 // an empty cluster may have been restarted.
 func (r *Reseed) Switched(l *Latch) bool { return l != nil && BaseToken(l.Token) == BaseToken(r.To) }
 
-// ActiveReseed is the reseed whose new cluster has not replaced the lost one yet; nil if there is none.
+// ActiveReseed returns the restore, recovery or takeover whose new cluster has not replaced the former one yet; nil if
+// there is none.
 func (c *Cluster) ActiveReseed() *Reseed {
 	for _, r := range c.Reseeds {
 		if c.Latch != nil && r.From == c.Latch.Token && !c.IsReseedAbandoned(r) {

@@ -34,7 +34,7 @@ func (r *Reseed) Kind() ReseedKind {
 	}
 }
 
-// Traits are what differs between the kinds.
+// Traits are the properties that differ between a restore, a recovery and a takeover.
 type Traits struct {
 	// FetchesData means that the data comes from outside the cluster, as Reseed.Restore describes, and that nothing
 	// stops before it has arrived. Otherwise the members stop first, because their volumes are read.
@@ -50,9 +50,9 @@ type Words struct {
 	Activity string
 	// Name names the operation, Begin its first step, and Fill the copying of the data.
 	Name, Begin, Fill string
-	// Asked says who requested it, Stop why a Pod is deleted, and Filled that the data is ready.
+	// Asked says who requested the operation, Stop why a Pod is deleted, and Filled that the data is ready.
 	Asked, Stop, Filled string
-	// Edited says which changes cancel it.
+	// Edited says which edits of the spec cancel the operation.
 	Edited string
 }
 
@@ -75,7 +75,7 @@ var traits = map[ReseedKind]Traits{
 	}},
 }
 
-// TrialWords describe a takeover before the consent.
+// TrialWords describe a takeover that the user has not approved yet.
 var TrialWords = Words{
 	Activity: v1alpha1.ReasonTrialCopy, Name: "trial copy", Begin: "begin the trial copy",
 	Fill: "make a trial copy of the source", Asked: "spec.adopt asks for a trial copy, which only reads the source",

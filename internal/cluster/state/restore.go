@@ -60,14 +60,15 @@ func SelectsByRevision(spec *v1alpha1.RestoreSpec) bool {
 	return spec != nil && (spec.To == nil || (spec.To.Time == nil && spec.To.BackupName == nil))
 }
 
-// Restores reports whether r restores the data that spec selects: the same source and the same target.
+// Restores reports whether the record r restores the data that spec selects: the same source and the same target.
 func (r *Reseed) Restores(spec *v1alpha1.RestoreSpec) bool {
 	return r.FetchesData() && spec != nil && equality.Semantic.DeepEqual(r.Restore.Asked.From, spec.From) &&
 		equality.Semantic.DeepEqual(r.Restore.Asked.To, spec.To)
 }
 
-// RequestedBy reports whether spec selects r's data and gives the consent that r began with. Removing the consent
-// cancels a restore, and consent for another cluster ID requests the same data again. No other field matters.
+// RequestedBy reports whether spec.restore selects the data of this restore, and still has the approval (replaces) that
+// the restore began with. Removing the approval cancels a restore, and an approval for another cluster ID requests the
+// same data again. No other field matters.
 func (r *Reseed) RequestedBy(spec *v1alpha1.RestoreSpec) bool {
 	return r.Restores(spec) && ptr.Equal(r.Restore.Asked.Replaces, spec.Replaces)
 }

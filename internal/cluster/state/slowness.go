@@ -15,16 +15,16 @@ type Slowness struct {
 	Detail string
 	// Outlier means that a majority of the voters is much faster, so that clients benefit from avoiding this member.
 	Outlier bool
-	// Episodes counts how often it has recently become an outlier.
+	// Episodes counts how often the member has recently become an outlier.
 	Episodes int32
 	// Recovering means that an outlier's reads have been on time for a minute.
 	Recovering bool
 	// Failing is how long an outlier has kept clients waiting; zero if that has ended, or if it has no clients.
 	Failing time.Duration
-	// LateNow means that it also kept clients waiting in this observation.
+	// LateNow means that the member also kept clients waiting in this observation.
 	LateNow bool
-	// Suspected means that it led while reads through healthy followers were late. Another leader shows whether it was
-	// the cause. Until then, it does not count as slow.
+	// Suspected means that the member was the leader while reads through healthy followers were late. A change of leader
+	// shows whether the member was the cause. Until then, the member does not count as slow.
 	Suspected bool
 }
 
@@ -40,7 +40,7 @@ func (m Member) Slow() bool { return m.Slowness.Cause != "" }
 type Clients string
 
 const (
-	// ClientsAllowed keeps the Pod in those Services.
+	// ClientsAllowed keeps the Pod in the Services for clients while another member is avoided.
 	ClientsAllowed Clients = "allowed"
 	// ClientsClosing marks the Pod of an avoided member that may still have client connections. The Pod that replaces it
 	// has no label.

@@ -29,7 +29,8 @@ func (c *Cluster) MayCompact() bool {
 	return ptr.Deref(c.Maintenance().CompactOnNoSpace, false) || c.AutoCompactionPending()
 }
 
-// KeepRevisions is the number of latest revisions that such a compaction leaves.
+// KeepRevisions is the number of latest revisions that are kept when the operator compacts because the quota is
+// reached.
 func (c *Cluster) KeepRevisions() int64 {
 	if m := c.Maintenance(); c.AutoCompactionPending() && m.KeepRevisions == nil && m.CompactOnNoSpace == nil {
 		return c.retainedRevisions()
@@ -49,9 +50,10 @@ type Growth struct {
 	Failed bool
 	// Infeasible reports whether the resizer has given up, because the provider can never meet the request.
 	Infeasible bool
-	// InUse reports whether it failed because a Pod uses the volume and the provider only supports offline expansion.
+	// InUse reports whether the expansion failed because a Pod uses the volume and the provider only supports offline
+	// expansion.
 	InUse bool
-	// TooSoon reports whether it failed because the provider requires a delay between two changes to a volume.
+	// TooSoon reports whether the expansion failed because the provider requires a delay between two changes to a volume.
 	TooSoon bool
 	// At is when the operator last expanded the volume because it was full; zero if it never has.
 	At time.Time
@@ -71,11 +73,11 @@ func (v Volume) UsableBytes() int64 {
 
 // Operation is what the operator remembers of a long call to a member that it runs in the background.
 type Operation struct {
-	// Running reports whether it is in progress.
+	// Running reports whether the call is in progress.
 	Running bool
-	// Ended is when the last one ended; zero when none has since the operator started.
+	// Ended is when the last call ended; zero when none has since the operator started.
 	Ended time.Time
-	// Err is why the last one failed, without details that vary between attempts; empty if it succeeded.
+	// Err is why the last call failed, without details that vary between attempts; empty if it succeeded.
 	Err string
 }
 
@@ -83,7 +85,7 @@ type Operation struct {
 type History struct {
 	// Known reports whether etcd was asked.
 	Known bool
-	// Revision is the latest one.
+	// Revision is etcd's latest revision.
 	Revision int64
 	// Compacted reports whether everything older than the revisions to keep is already compacted.
 	Compacted bool

@@ -19,7 +19,7 @@ func (c *Cluster) Ephemeral() bool { return c.Object.Spec.Storage.Ephemeral != n
 // Replicas is the number of voters that the spec asks for.
 func (c *Cluster) Replicas() int { return ReplicasOf(c.Object) }
 
-// ReplicasOf is the same for code that has no observation.
+// ReplicasOf returns spec.replicas or its default, for code that has no observation.
 func ReplicasOf(c *v1alpha1.EtcdCluster) int { return int(ptr.Deref(c.Spec.Replicas, 3)) }
 
 // MinReady is how long the other voters must have been ready before a rollout stops one.
@@ -39,7 +39,7 @@ func (c *Cluster) Version() string {
 	}
 }
 
-// formerVersion is what a cluster that has lost its latch ran; empty for a new cluster.
+// formerVersion is the etcd version that the cluster ran before it lost its latch ConfigMap; empty for a new cluster.
 func (c *Cluster) formerVersion() string {
 	if served := c.LastReport().Version; served != "" {
 		return served

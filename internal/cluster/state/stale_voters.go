@@ -10,7 +10,8 @@ const (
 	VotersCurrent
 	// VotersSuspect means that the member has a symptom of stale voters, but not for long yet.
 	VotersSuspect
-	// VotersStale means that its raft has other members, or that the symptom has lasted. The latch remembers that.
+	// VotersStale means that the member's raft has other members than etcd lists, or that a symptom of that has lasted.
+	// The latch remembers that.
 	VotersStale
 )
 

@@ -19,7 +19,8 @@ type Supply struct {
 	// Classless means that the default StorageClass is not known, and that these volumes have no class. A PVC can bind
 	// them only if there is no default.
 	Classless bool
-	// Available can be bound now. Released were last used by a cluster of this name, and still hold its data.
+	// Available are the volumes that can be bound now. Released are those that were last used by a cluster of this name,
+	// and still hold its data.
 	Available, Released []UnboundPV
 }
 
@@ -30,8 +31,8 @@ type UnboundPV struct {
 	PV
 }
 
-// CountFitting counts the available volumes of at least this size. If nodes are given, one of them must be able to use
-// it.
+// CountFitting counts the available volumes of at least this size. If nodes are given, one of them must be able to
+// attach the volume.
 func (s Supply) CountFitting(size int64, nodes ...string) int {
 	count := 0
 	for _, pv := range s.Available {

@@ -18,17 +18,18 @@ type TakeoverOrigin struct {
 	ClientSecret *v1alpha1.AdoptSecret `json:"clientSecret,omitempty"`
 }
 
-// Takeover is what has happened to the source so far. Its JSON is part of a stored format. Each field but
-// Return is set once.
+// Takeover records the progress of a takeover: what has happened so far to the source, the running etcd that is being
+// replaced. Its JSON is part of a stored format. Each field but Return is set once.
 type Takeover struct {
-	// Trial is the trial copy that the user's consent is for. Invariant: it is recorded before a Pod can set the fence,
-	// so while it is nil, the source has only been read.
+	// Trial is the trial copy that the user has approved. Invariant: it is recorded before a Pod can set the fence, so
+	// while it is nil, the source has only been read.
 	Trial *Trial `json:"trial,omitempty"`
-	// Fence is the member ID of the alarm. It is recorded with Trial, because the spec that it follows from can change.
+	// Fence is the member ID of the alarm with which the takeover stops the source's writes. It is recorded with Trial,
+	// because the spec that it follows from can change.
 	Fence uint64 `json:"fence,omitempty"`
-	// FencedAt is when the pause began.
+	// FencedAt is when the fence was set, and the source's writes began to pause.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
-	// Copy is the copy that was taken behind the fence.
+	// Copy describes the final copy, which was taken while the source was fenced.
 	Copy *podresult.SourceReport `json:"copy,omitempty"`
 	// LaterWrites reports whether the source was seen with writes after the switch, before the first member started.
 	LaterWrites bool `json:"laterWrites,omitempty"`
@@ -46,7 +47,8 @@ type Takeover struct {
 	Resumed    bool `json:"resumed,omitempty"`
 }
 
-// SourceReturn allows the members to be stopped for a rollback.
+// SourceReturn is the proof that the source of a takeover runs again with its data. Only then are the members stopped
+// for a rollback.
 type SourceReturn struct {
 	At time.Time `json:"at"`
 	// Generation is the EtcdCluster's metadata.generation. A rollback that is canceled and requested again needs a new
@@ -54,14 +56,14 @@ type SourceReturn struct {
 	Generation int64 `json:"generation"`
 }
 
-// Trial is the result of a trial copy.
+// Trial is the result of a takeover's trial copy, which only reads the source.
 type Trial struct {
 	podresult.SourceReport
 	Keys int       `json:"keys"`
 	At   time.Time `json:"at"`
 }
 
-// TakeoverSource is what the operator itself has found out about the source.
+// TakeoverSource is what the operator itself has found out about the running etcd that a takeover replaces.
 type TakeoverSource struct {
 	// Problem says why the credentials cannot be read.
 	Problem string
@@ -71,13 +73,14 @@ type TakeoverSource struct {
 	// Services are the aliases that a tool manages, and Needs the objects in the spec that one of those tools manages
 	// too. They are only looked up before the consent.
 	Services, Needs []ManagedObject
-	// Policies are only looked up between the trial and the consent.
+	// Policies are the NetworkPolicies that would block the source's clients. They are only looked up between the trial
+	// and the consent.
 	Policies SourcePolicies
 	// Rejected is Kubernetes' answer to the first write of the switch that failed as a dry run; see plan.TakeoverObjects.
 	Rejected string
 	// Answering are the URLs at which the source may still serve clients.
 	Answering []string
-	// Stopping are those among them at which it accepts no more connections, and only serves open streams.
+	// Stopping are the Answering URLs at which the source accepts no more connections, and only serves open streams.
 	Stopping []string
 	// Unproven are the members' URLs at which the source has not identified itself since this operator started. The
 	// operator has not seen their streams end, and does not know their last answers.
@@ -104,9 +107,9 @@ type SourcePolicies struct {
 // ManagedObject is an object, such as "Service etcd", and the tool that manages it, such as "Helm release shop".
 type ManagedObject struct{ Object, By string }
 
-// SourceAnswer is the state of a source.
+// SourceAnswer is the state of the etcd that is being taken over, as its quorum has confirmed it.
 type SourceAnswer struct {
-	// Fenced reports whether it has the fence of this takeover. Alarms are its other alarms.
+	// Fenced reports whether the source has the alarm with which this takeover stops writes. Alarms are its other alarms.
 	Fenced       bool
 	Alarms       []Alarm
 	Revision     int64
@@ -156,8 +159,8 @@ func (r *Reseed) SourceURLs() []string {
 	return urls
 }
 
-// IsTakeoverCanceled reports whether r is a takeover whose copy can never start, because the latch has left r.From
-// without switching.
+// IsTakeoverCanceled reports whether r is a takeover whose copy can never start, because the latch has begun another
+// bootstrap than the takeover's (r.From) without switching to the copy.
 func (c *Cluster) IsTakeoverCanceled(r *Reseed) bool {
 	return r.Kind() == KindTakeover && c.Latch != nil && r.From != c.Latch.Token &&
 		(BaseToken(r.From) == BaseToken(c.Latch.Token) || r.Takeover.Lifted)

@@ -10,8 +10,8 @@ const StopMargin = 5 * time.Second
 // slower than the trial, and for the kubelet to report it.
 func (t *Trial) CopyTime() time.Duration { return (t.Took*3/2 + 2*time.Second).Round(time.Second) }
 
-// MayStop reports whether a source may be stopped with this much of maxPause left. Behind the fence, that is the time
-// until the deadline. Before it, it is maxPause minus the copy time.
+// MayStop reports whether a source may be stopped with this much of maxPause left. While the source is fenced, the time
+// left is that until the deadline. Before the fence, it is maxPause minus the copy time.
 func MayStop(left, margin time.Duration) bool { return left > margin }
 
 // AmplePause is a maxPause that a takeover fits into with room to spare.

@@ -7,17 +7,18 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// NewCluster stands in Canaries.Members for the Pods that create a cluster: those that inspect, salvage and restore
+// NewCluster stands in Canaries.Members for the Pods that create a cluster: those that inspect, recover and restore
 // data, and the members of a bootstrap.
 const NewCluster = "new cluster"
 
-// Canaries records which members get the spec's template while it is not proven. The others get Latch.Template.
+// Canaries records which members get the spec's Pod template while no member has been healthy with it yet. The others
+// get Latch.Template.
 type Canaries struct {
 	// Spec is a hash of the template that is being tried.
 	Spec string `json:"spec"`
 	// Members are the names of the canaries. There is at most one, unless they are Rescued.
 	Members []string `json:"members,omitempty"`
-	// Rescued means that they were chosen because they cannot run with the proven template.
+	// Rescued means that the canaries were chosen because they cannot run with the proven template.
 	Rescued bool `json:"rescued,omitempty"`
 	// InOutage means that the spec was edited while the cluster did not serve, and that it has not served since.
 	InOutage bool `json:"inOutage,omitempty"`
@@ -32,7 +33,7 @@ type Canaries struct {
 	Since time.Time `json:"since"`
 	// Failure is why a canary last returned to the proven template; nil if none has.
 	Failure *v1alpha1.Wait `json:"failure,omitempty"`
-	// Failures counts the rollouts of this template that ended that way.
+	// Failures counts the rollouts of this template in which a canary had to return to the proven template.
 	Failures int `json:"failures,omitempty"`
 }
 

@@ -51,7 +51,7 @@ type TLS struct {
 	Managed bool
 	// Peer and Client are the CAs of the two sides.
 	Peer, Client CAState
-	// Certificates that are published, one for each name.
+	// Certificates are the certificates that are published in Secrets, by name.
 	Certificates map[CertificateName]Certificate
 	// AnyPeerName reports whether members must accept any common name of one another for now.
 	AnyPeerName bool
@@ -66,7 +66,7 @@ type TLS struct {
 	Damaged map[string]string
 }
 
-// CAState is what one side trusts and who signs for it, as its Secret records it.
+// CAState is which CAs are trusted for peer or client traffic, and which CA signs, as the CA's Secret records it.
 type CAState struct {
 	// Exists reports whether the Secret exists, and Recorded whether it can be read as well.
 	Exists, Recorded bool
@@ -88,7 +88,7 @@ type CAState struct {
 	ReloadBy time.Time
 	// Rotation is the value of spec.tls.caRotation for which the CA was last rotated.
 	Rotation string
-	// Recovery is the ID of the quorum loss after which it was created from scratch; empty if there was none.
+	// Recovery is the ID of the quorum loss after which the CA was created from scratch; empty if there was none.
 	Recovery string
 }
 
@@ -96,7 +96,8 @@ type CAState struct {
 type User struct {
 	// Name with its namespace: "shop/dns".
 	Name string
-	// Holds is what its Secrets hold; see certs.ClientsLoad. Since is when that was written.
+	// Holds identifies the CAs and the issuer in the user's Secrets; see certs.ClientsLoad. Since is when that was
+	// written.
 	Holds string
 	Since time.Time
 	// Created is when the EtcdUser was created.
@@ -105,16 +106,17 @@ type User struct {
 
 // CA is a certificate authority: one certificate, or several that its owner provides as a bundle.
 type CA struct {
-	// ID is a hash of its certificates, whose fingerprints are Certificates.
+	// ID is a hash of the CA's certificates, whose fingerprints are Certificates.
 	ID           string
 	Certificates []string
-	// Identities stay the same when its certificates are renewed with their keys; see pki.Bundle.Identities.
+	// Identities identify the CA's certificates, and stay the same when those are renewed with their keys; see
+	// pki.Bundle.Identities.
 	Identities []string
-	// Serials are the serial numbers of its certificates.
+	// Serials are the serial numbers of the CA's certificates.
 	Serials []string
 	// NotBefore and NotAfter are those of the certificate that expires last. RenewAt is two thirds into that period.
 	NotBefore, RenewAt, NotAfter time.Time
-	// Key reports whether the operator holds its private key.
+	// Key reports whether the operator holds the CA's private key.
 	Key bool
 }
 
@@ -123,39 +125,41 @@ func (ca CA) SameAs(other CA) bool {
 	return ca.ID == other.ID || (len(ca.Identities) > 0 && slices.Equal(ca.Identities, other.Identities))
 }
 
-// Certificate is one that is published for use, in a Secret.
+// Certificate is a certificate that is published in a Secret, for members or clients to use.
 type Certificate struct {
-	// Secret is the name of its Secret.
+	// Secret is the name of the certificate's Secret.
 	Secret string
-	// Exists reports whether it can be read. Problem says why it cannot, or that it belongs to something else.
+	// Exists reports whether the certificate can be read. Problem says why it cannot, or that the Secret belongs to
+	// something else.
 	Exists  bool
 	Problem string
 	// Foreign means that the Secret has another controller.
 	Foreign bool
 	// Fingerprint of the certificate, and its common name.
 	Fingerprint, CommonName string
-	// Hosts are its DNS names and IP addresses.
+	// Hosts are the certificate's DNS names and IP addresses.
 	Hosts []string
-	// NamedSerials are the serial numbers by which its chain names issuers; see pki.NamedSerials.
+	// NamedSerials are the serial numbers by which the certificate's chain names issuers; see pki.NamedSerials.
 	NamedSerials []string
-	// Issuer is the ID of the side's CA that it chains to; empty if it chains to none of them.
+	// Issuer is the ID of the side's CA that the certificate chains to; empty if it chains to none of them.
 	Issuer string
-	// NotBefore is when it becomes valid. NotAfter is the earliest expiry in its chain, including the intermediates and
-	// the CA. RenewAt is two thirds into the lifetime of the certificate that expires then.
+	// NotBefore is when the certificate becomes valid. NotAfter is the earliest expiry in its chain, including the
+	// intermediates and the CA. RenewAt is two thirds into the lifetime of the certificate that expires then.
 	NotBefore, RenewAt, NotAfter time.Time
-	// Issued is when the operator issued it, to the second; zero if it was issued externally.
+	// Issued is when the operator issued the certificate, to the second; zero if it was issued externally.
 	Issued time.Time
 	// Wanted is the certificate as the spec asks for it. Differs says how this one differs from that.
 	Wanted  pki.Request
 	Differs string
-	// Bundle is the hash of the CAs that are published with it.
+	// Bundle is the hash of the CAs that are published with the certificate.
 	Bundle string
-	// Since is when clients could first load its CAs and a certificate of its issuer; zero when that is not recorded.
+	// Since is when clients could first load the certificate's CAs and a certificate of its issuer; zero when that is not
+	// recorded.
 	Since time.Time
 	// Remembered reports, for a certificate that is not Accepted, whether the operator still has the last good one in
 	// memory.
 	Remembered bool
-	// External is where it comes from, unless the operator issues it.
+	// External is the Secret that the certificate is taken from; nil if the operator issues the certificate.
 	External *ExternalCertificate
 }
 
@@ -164,20 +168,20 @@ func (c Certificate) Accepted() bool { return c.Exists && c.Issuer != "" }
 
 // ExternalCertificate is the Secret from which a certificate is taken, which the operator does not own.
 type ExternalCertificate struct {
-	// Secret is its name.
+	// Secret is the Secret's name.
 	Secret string
-	// Problem says, in a sentence, why it cannot be used; empty when it can.
+	// Problem says, in a sentence, why the Secret cannot be used; empty when it can.
 	Problem string
 	// NotIssued is cert-manager's own message about why it has not issued the certificate. It is only read while there is
 	// a Problem, which then includes it, or a renewal is due.
 	NotIssued string
-	// Fingerprint and common name of its certificate, and the CA that comes with it.
+	// Fingerprint and CommonName describe the Secret's certificate, and CA is the authority that comes with it.
 	Fingerprint, CommonName string
 	CA                      CA
-	// NamedSerials are the serial numbers by which its chain names issuers.
+	// NamedSerials are the serial numbers by which the certificate's chain names issuers.
 	NamedSerials []string
-	// NotBefore is when its certificate becomes valid. IssuersEnd is when the first CA in its chain expires, or zero if
-	// there is none. The certificate is rejected after that, however long its own lifetime is.
+	// NotBefore is when the Secret's certificate becomes valid. IssuersEnd is when the first CA in its chain expires, or
+	// zero if there is none. The certificate is rejected after that, however long its own lifetime is.
 	NotBefore, IssuersEnd time.Time
 }
 
@@ -186,7 +190,7 @@ type ExternalCertificate struct {
 type Trust struct {
 	// Peer and Client are the fingerprints of the CA certificates of each side.
 	Peer, Client []string
-	// Identities are those of the certificates that have not expired.
+	// Identities identify the trusted CA certificates that have not expired; see CA.Identities.
 	Identities map[Side][]string
 	// ResourceVersion of the ConfigMap, and when it was created.
 	ResourceVersion string
@@ -201,7 +205,7 @@ func (t Trust) Of(side Side) []string {
 	return t.Client
 }
 
-// CA of the side.
+// CA returns the state of the CAs for peer or client traffic.
 func (t *TLS) CA(side Side) CAState {
 	if side == PeerSide {
 		return t.Peer

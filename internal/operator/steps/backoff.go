@@ -2,11 +2,11 @@ package steps
 
 import "github.com/quorate/quorate/internal/cluster/state"
 
-// RestartRecord is the annotation of a PVC whose state.Backoff counts a restart.
+// RestartRecord names the PVC and the annotation in which a restart is counted, so that repeated restarts back off.
 type RestartRecord struct{ Volume, Annotation string }
 
-// RecordLearners is an ensure that sets state.Latch.Learners.
+// RecordLearners records in the latch how often a learner was removed because it never got its data; an ensure.
 type RecordLearners struct{ Backoff state.Backoff }
 
-func (RecordLearners) String() string { return "record the attempts to add a learner" }
-func (RecordLearners) live() bool     { return false }
+func (RecordLearners) String() string              { return "record the attempts to add a learner" }
+func (RecordLearners) needsLiveConfirmation() bool { return false }

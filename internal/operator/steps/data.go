@@ -13,7 +13,7 @@ type (
 	// ResizeVolumes changes the size that PVCs request; an ensure. It destroys nothing: Kubernetes either expands a volume
 	// or leaves it unchanged, and lets a PVC request less only while its volume is smaller still.
 	ResizeVolumes struct {
-		// Size in bytes, and what they record as state.Volume.SizeInSpec.
+		// Size is the new request, and SizeInSpec the spec's storage.size that the PVCs record with it, both in bytes.
 		Size       int64
 		SizeInSpec int64
 		PVCs       []PVC
@@ -64,7 +64,7 @@ type (
 type PVC struct {
 	Name string
 	UID  types.UID
-	// Request is its current request, in bytes.
+	// Request is the PVC's current storage request, in bytes.
 	Request int64
 }
 
@@ -89,14 +89,14 @@ func (s DisarmAlarm) String() string {
 	return fmt.Sprintf("disarm the alarm %s of member %x", s.Type, s.Member)
 }
 
-func (ResizeVolumes) live() bool    { return false }
-func (RecordSizeInSpec) live() bool { return false }
-func (RecordCopies) live() bool     { return false }
-func (Defragment) live() bool       { return true }
-func (Compact) live() bool          { return true }
-func (RecordCompared) live() bool   { return false }
-func (RaiseCorrupt) live() bool     { return true }
-func (DisarmAlarm) live() bool      { return true }
+func (ResizeVolumes) needsLiveConfirmation() bool    { return false }
+func (RecordSizeInSpec) needsLiveConfirmation() bool { return false }
+func (RecordCopies) needsLiveConfirmation() bool     { return false }
+func (Defragment) needsLiveConfirmation() bool       { return true }
+func (Compact) needsLiveConfirmation() bool          { return true }
+func (RecordCompared) needsLiveConfirmation() bool   { return false }
+func (RaiseCorrupt) needsLiveConfirmation() bool     { return true }
+func (DisarmAlarm) needsLiveConfirmation() bool      { return true }
 
 // Ensures and steps of the recovery from a lost quorum.
 type (
@@ -108,7 +108,8 @@ type (
 		Node string
 		// Confirms is the token of the new cluster if no Pod of the lost cluster remains; empty otherwise.
 		Confirms string
-		// Revisions are where other sources end.
+		// Revisions are the last revisions of the other sources. The Pod hashes the data at each, so that they can be
+		// compared.
 		Revisions []int64
 	}
 	// InspectArchive starts a Pod that rebuilds the cluster's newest state from an archive, and keeps nothing.
@@ -122,13 +123,14 @@ type (
 		Volume, Node string
 		Lock         bool
 	}
-	// DeleteHelper deletes a Pod that belongs to no member: it inspected or salvaged data, or belongs to an abandoned
+	// DeleteHelper deletes a Pod that belongs to no member: it inspected or copied data, or belongs to an abandoned
 	// cluster and has its data on a volume.
 	DeleteHelper struct {
 		Name string
 		UID  types.UID
 	}
-	// BeginRecovery freezes the evidence, plan and approval in a separate object. The step itself destroys nothing.
+	// BeginRecovery begins a recovery, restore or takeover: it stores the evidence, the plan and the approval in a
+	// ConfigMap. The step itself destroys nothing.
 	BeginRecovery struct {
 		// Either Loss or Restore is set.
 		Loss      state.QuorumLoss
@@ -141,10 +143,11 @@ type (
 	Salvage struct {
 		ReseedID string
 		Volume   string
-		// Size of the volume, and what it records as state.Volume.SizeInSpec, in bytes; 0 stands for what the spec says.
+		// Size is the new PVC's request, and SizeInSpec the spec's storage.size that the PVC records, both in bytes. 0 stands
+		// for the size in the spec.
 		Size       int64
 		SizeInSpec int64
-		// MayStartEmpty means that there may be no backup to copy. It changes only the description.
+		// MayStartEmpty means that there may be no backup to copy. The field changes only the step's description.
 		MayStartEmpty bool
 	}
 	// ChooseRestoreVersion records the etcd release that suits the backup of the restore that is underway.
@@ -201,21 +204,21 @@ func (s GiveUpRestore) String() string {
 }
 func (s FinishRecovery) String() string { return "record that the cluster has started" }
 
-func (InspectVolume) live() bool     { return false }
-func (DeleteHelper) live() bool      { return false }
-func (BeginRecovery) live() bool     { return true }
-func (Salvage) live() bool           { return true }
-func (RecordSalvaged) live() bool    { return true }
-func (SwitchCluster) live() bool     { return true }
-func (KeepFormerVolumes) live() bool { return false }
-func (GiveUpRestore) live() bool     { return true }
-func (FinishRecovery) live() bool    { return false }
+func (InspectVolume) needsLiveConfirmation() bool     { return false }
+func (DeleteHelper) needsLiveConfirmation() bool      { return false }
+func (BeginRecovery) needsLiveConfirmation() bool     { return true }
+func (Salvage) needsLiveConfirmation() bool           { return true }
+func (RecordSalvaged) needsLiveConfirmation() bool    { return true }
+func (SwitchCluster) needsLiveConfirmation() bool     { return true }
+func (KeepFormerVolumes) needsLiveConfirmation() bool { return false }
+func (GiveUpRestore) needsLiveConfirmation() bool     { return true }
+func (FinishRecovery) needsLiveConfirmation() bool    { return false }
 
-func (s HoldVolume) String() string { return "keep " + s.Volume + " attached to node " + s.Node }
-func (HoldVolume) live() bool       { return false }
+func (s HoldVolume) String() string            { return "keep " + s.Volume + " attached to node " + s.Node }
+func (HoldVolume) needsLiveConfirmation() bool { return false }
 
-func (s InspectArchive) String() string { return "inspect the archive " + s.Archive.Name }
-func (InspectArchive) live() bool       { return false }
+func (s InspectArchive) String() string            { return "inspect the archive " + s.Archive.Name }
+func (InspectArchive) needsLiveConfirmation() bool { return false }
 
-func (s ChooseRestoreVersion) String() string { return "select etcd " + s.Version }
-func (ChooseRestoreVersion) live() bool       { return true }
+func (s ChooseRestoreVersion) String() string            { return "select etcd " + s.Version }
+func (ChooseRestoreVersion) needsLiveConfirmation() bool { return true }

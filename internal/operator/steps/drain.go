@@ -18,14 +18,16 @@ type (
 	Withdraw struct {
 		Member string
 		PodUID types.UID
-		// OwnServiceOnly leaves it in the Services that it shares with other members.
+		// OwnServiceOnly leaves the Pod in the Services that it shares with other members.
 		OwnServiceOnly bool
-		// ForRemoval means that its etcd keeps running and voting until the member is removed.
+		// ForRemoval means that the Pod's etcd keeps running and voting until the member is removed.
 		ForRemoval bool
 	}
-	// ReopenServices changes only the selectors of existing Services, so that they leave out no other slots than these.
+	// ReopenServices changes only the selectors of existing Services, so that every member gets clients again, except
+	// those in the slots of Avoid.
 	ReopenServices struct{ Avoid []int }
-	// Readmit records on a volume that its member no longer waits for a defragmentation. Backoff has no target.
+	// Readmit records on a PVC that its member's defragmentation is over, so that the member gets clients again. The
+	// Backoff is stored without a target.
 	Readmit struct {
 		Volume  string
 		Backoff state.Backoff
@@ -37,7 +39,7 @@ func (s Withdraw) String() string        { return "take " + s.Member + " out of 
 func (s Readmit) String() string         { return "record the end of a defragmentation on " + s.Volume }
 func (ReopenServices) String() string    { return "return members to the Services" }
 
-func (ReopenServices) live() bool  { return false }
-func (LabelForClients) live() bool { return false }
-func (Withdraw) live() bool        { return false }
-func (Readmit) live() bool         { return false }
+func (ReopenServices) needsLiveConfirmation() bool  { return false }
+func (LabelForClients) needsLiveConfirmation() bool { return false }
+func (Withdraw) needsLiveConfirmation() bool        { return false }
+func (Readmit) needsLiveConfirmation() bool         { return false }

@@ -18,11 +18,12 @@ type (
 		Prune   bool
 		// Avoid are the slots of the members that no Service for clients leads to.
 		Avoid []int
-		// StandIn means that the Service of slot 0 leads to every voter.
+		// StandIn means that the member Service of slot 0 routes to every voter, so that its name keeps working while that
+		// member is relocated.
 		StandIn bool
 		// Terminating are the slots whose own Services wait for their next Pod.
 		Terminating []int
-		// HTTPPorts are those that the spec or any Pod has only for HTTP.
+		// HTTPPorts are the separate HTTP ports that the spec asks for, or that any Pod still has.
 		HTTPPorts []int32
 	}
 	// ApplyPeerAddresses gives the peer names of these slots a stable address, and takes it from the others.
@@ -53,7 +54,8 @@ type (
 		Member string
 		PodUID types.UID
 	}
-	// Seal records that a member ran, on its volume first, then makes its Pod unable to start empty again.
+	// Seal records on a member's PVC that the member has run, and then changes its Pod's flags so that etcd refuses to
+	// start on an empty volume.
 	Seal struct {
 		Member      string
 		Incarnation state.Incarnation
@@ -67,7 +69,7 @@ type (
 		Volume    string
 		NodeDrain state.NodeDrain
 	}
-	// RecordPlacement writes the volume's PersistentVolume and the node of its Pod into its record.
+	// RecordPlacement annotates a PVC with its PersistentVolume, and with the node of its Pod.
 	RecordPlacement struct {
 		Volume           string
 		PersistentVolume string
@@ -93,24 +95,24 @@ func (s RecordPlacement) String() string       { return "record the placement of
 func (s RecordDrain) String() string           { return "record the state of the node of " + s.Volume }
 func (s MarkVoter) String() string             { return "label " + s.Member + " as a voter" }
 
-func (ApplyServices) live() bool         { return false }
-func (ApplyPeerAddresses) live() bool    { return false }
-func (ApplyEndpointSlices) live() bool   { return false }
-func (ApplyDisruptionBudget) live() bool { return false }
-func (ApplyNetworkPolicy) live() bool    { return false }
-func (ApplyMetadata) live() bool         { return false }
-func (ApplyOwners) live() bool           { return false }
-func (Adopt) live() bool                 { return false }
-func (Seal) live() bool                  { return false }
-func (RecordPlacement) live() bool       { return false }
-func (RecordDrain) live() bool           { return false }
-func (MarkVoter) live() bool             { return false }
+func (ApplyServices) needsLiveConfirmation() bool         { return false }
+func (ApplyPeerAddresses) needsLiveConfirmation() bool    { return false }
+func (ApplyEndpointSlices) needsLiveConfirmation() bool   { return false }
+func (ApplyDisruptionBudget) needsLiveConfirmation() bool { return false }
+func (ApplyNetworkPolicy) needsLiveConfirmation() bool    { return false }
+func (ApplyMetadata) needsLiveConfirmation() bool         { return false }
+func (ApplyOwners) needsLiveConfirmation() bool           { return false }
+func (Adopt) needsLiveConfirmation() bool                 { return false }
+func (Seal) needsLiveConfirmation() bool                  { return false }
+func (RecordPlacement) needsLiveConfirmation() bool       { return false }
+func (RecordDrain) needsLiveConfirmation() bool           { return false }
+func (MarkVoter) needsLiveConfirmation() bool             { return false }
 
 type (
 	// RequestCertificates reconciles the cert-manager Certificates.
 	RequestCertificates struct{}
-	// SetAuthority changes the record of a side's CAs. SwitchCA and FinishRotation are steps of their own; the other
-	// changes are ensures, of which only SupplantCA takes anything away.
+	// SetAuthority changes the Secret that records the CAs for peer or client traffic. SwitchCA and FinishRotation are
+	// steps of their own; the other changes are ensures, of which only SupplantCA takes anything away.
 	SetAuthority struct {
 		Side   state.Side
 		Change CAChange
@@ -120,7 +122,7 @@ type (
 	PublishTrust struct{ Name string }
 	// PruneTrust deletes the trust ConfigMaps that no Pod mounts.
 	PruneTrust struct{ Names []string }
-	// PublishCertificate publishes the CAs of its side with a certificate, and a new certificate when Renew is set.
+	// PublishCertificate writes the trusted CAs to a certificate's Secret. With Renew, it also writes a new certificate.
 	PublishCertificate struct {
 		Name  state.CertificateName
 		Renew bool
@@ -142,7 +144,7 @@ const (
 	CreateCA CAChange = "create"
 	// RestoreCA recreates a lost record from what the members trust, and adds a next CA to replace the lost key.
 	RestoreCA CAChange = "restore"
-	// SupplantCA does the same for a record that is intact but that no member trusts.
+	// SupplantCA is like RestoreCA, for a record that is intact but that no member trusts.
 	SupplantCA CAChange = "rebuild"
 	// RenewCA replaces the certificates of an external signer with ones that have the same keys.
 	RenewCA CAChange = "renew"
@@ -168,11 +170,11 @@ func (s PublishCertificate) String() string {
 }
 func (s RefreshCertificates) String() string { return "refresh the certificates of " + s.Member }
 
-func (RequestCertificates) live() bool { return false }
-func (s SetAuthority) live() bool {
+func (RequestCertificates) needsLiveConfirmation() bool { return false }
+func (s SetAuthority) needsLiveConfirmation() bool {
 	return s.Change == SwitchCA || s.Change == FinishRotation || s.Change == ReplaceCA || s.Change == SupplantCA
 }
-func (PublishTrust) live() bool        { return false }
-func (PruneTrust) live() bool          { return false }
-func (PublishCertificate) live() bool  { return false }
-func (RefreshCertificates) live() bool { return false }
+func (PublishTrust) needsLiveConfirmation() bool        { return false }
+func (PruneTrust) needsLiveConfirmation() bool          { return false }
+func (PublishCertificate) needsLiveConfirmation() bool  { return false }
+func (RefreshCertificates) needsLiveConfirmation() bool { return false }

@@ -15,4 +15,4 @@ type CreatePlaceholder struct {
 
 func (s CreatePlaceholder) String() string { return "create the placeholder of " + s.Request.Member }
 
-func (CreatePlaceholder) live() bool { return false }
+func (CreatePlaceholder) needsLiveConfirmation() bool { return false }

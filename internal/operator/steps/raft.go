@@ -4,7 +4,7 @@ import "github.com/quorate/quorate/internal/cluster/state"
 
 // Ensures that keep the members' raft state and data in agreement.
 type (
-	// HashData starts hashing in the background. A later observation has the result.
+	// HashData starts hashing the members' data in the background. A later observation has the result.
 	HashData struct{ Task state.HashTask }
 	// AddRaftEntry has the voter with this ID propose one entry that changes no key and no revision.
 	AddRaftEntry struct{ Through uint64 }
@@ -22,8 +22,8 @@ func (PadLog) String() string             { return "make the members save raft s
 func (RecordRaftSnapshot) String() string { return "record the state of the raft snapshots" }
 func (RecordStaleVoters) String() string  { return "record the members with stale raft voters" }
 
-func (HashData) live() bool           { return false }
-func (AddRaftEntry) live() bool       { return false }
-func (PadLog) live() bool             { return false }
-func (RecordRaftSnapshot) live() bool { return false }
-func (RecordStaleVoters) live() bool  { return false }
+func (HashData) needsLiveConfirmation() bool           { return false }
+func (AddRaftEntry) needsLiveConfirmation() bool       { return false }
+func (PadLog) needsLiveConfirmation() bool             { return false }
+func (RecordRaftSnapshot) needsLiveConfirmation() bool { return false }
+func (RecordStaleVoters) needsLiveConfirmation() bool  { return false }

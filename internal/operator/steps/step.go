@@ -12,18 +12,18 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Step is one action. Ensures are harmless and idempotent, and all of them run in every reconcile. At most one of the
-// other steps runs. Steps are plain data and comparable by value.
+// Step is one action. The steps that are called ensures are harmless and idempotent, and all of them run in every
+// reconcile. At most one of the other steps runs. Steps are plain data and comparable by value.
 type Step interface {
 	// String describes the step as part of a sentence, for logs and events.
 	String() string
-	live() bool
+	needsLiveConfirmation() bool
 }
 
 // NeedsLiveConfirmation reports whether the cluster is observed again, bypassing the cache, and planned again just
 // before the step runs. The step runs only if exactly the same step results. Every irreversible step needs this, as
 // does any step that would be harmful with a stale view.
-func NeedsLiveConfirmation(s Step) bool { return s.live() }
+func NeedsLiveConfirmation(s Step) bool { return s.needsLiveConfirmation() }
 
 type (
 	// CreateLatch starts a bootstrap: after it, and never again, members may start with state "new".
@@ -31,7 +31,7 @@ type (
 		Size    int
 		Version string
 	}
-	// RestartBootstrap abandons a generation that never formed, and starts another with a new identity.
+	// RestartBootstrap abandons a bootstrap attempt that never reached a quorum, and starts another with a new identity.
 	RestartBootstrap struct {
 		Generation int64
 		Size       int
@@ -64,13 +64,13 @@ func (s SwitchVersion) String() string {
 	return "record the version " + s.Version + ", which is a different minor version"
 }
 
-func (CreateLatch) live() bool      { return true }
-func (RestartBootstrap) live() bool { return true }
-func (RestoreLatch) live() bool     { return true }
-func (FormLatch) live() bool        { return false }
-func (TrimLaunched) live() bool     { return false }
-func (RecordVersion) live() bool    { return false }
-func (SwitchVersion) live() bool    { return true }
+func (CreateLatch) needsLiveConfirmation() bool      { return true }
+func (RestartBootstrap) needsLiveConfirmation() bool { return true }
+func (RestoreLatch) needsLiveConfirmation() bool     { return true }
+func (FormLatch) needsLiveConfirmation() bool        { return false }
+func (TrimLaunched) needsLiveConfirmation() bool     { return false }
+func (RecordVersion) needsLiveConfirmation() bool    { return false }
+func (SwitchVersion) needsLiveConfirmation() bool    { return true }
 
 type (
 	// StartMembers creates the volumes and Pods of members that are not running.
@@ -91,12 +91,13 @@ type (
 		Force bool
 		// Drained cuts the preStop hook short. Only for Pods of removed members to which no Service leads.
 		Drained bool
-		// Version is recorded on the Volume first, and the Pod is recreated with it. Both are empty if the next decision
-		// chooses the version.
+		// Version is the etcd version with which the Pod is recreated. It is first recorded on the PVC named Volume. Both are
+		// empty if the next decision chooses the version.
 		Volume, Version string
-		// Record is written first if the restart has a budget; zero otherwise.
+		// Record is where the restart is counted before the Pod is deleted, if such restarts back off; zero otherwise.
 		Record RestartRecord
-		// Unused is the PVC of a Pod in which etcd never ran, and records that after the deletion; empty for other Pods.
+		// Unused is the PVC of a Pod in which etcd never ran, and is annotated as unused after the deletion; empty for other
+		// Pods.
 		Unused string
 	}
 )
@@ -109,10 +110,10 @@ type Launch struct {
 	// Volume is the PVC's name, empty with ephemeral storage. VolumeUID is its UID, empty if it does not exist.
 	Volume    string
 	VolumeUID types.UID
-	// First means that the incarnation never had a volume (or, when ephemeral, a Pod): the latch must record it before
-	// one is created.
+	// First means that this member ID never had a volume (or, when ephemeral, a Pod): the latch must record it before one
+	// is created.
 	First bool
-	// Unused means that it has a volume on which no etcd ever ran.
+	// Unused means that the member has a volume on which no etcd ever ran.
 	Unused bool
 }
 
@@ -126,9 +127,9 @@ func (s StartMembers) String() string {
 func (s UpdateStart) String() string { return "give " + s.Member + " the current member list" }
 func (s DeletePod) String() string   { return "delete Pod " + s.Name }
 
-func (StartMembers) live() bool { return false }
-func (UpdateStart) live() bool  { return false }
-func (DeletePod) live() bool    { return true }
+func (StartMembers) needsLiveConfirmation() bool { return false }
+func (UpdateStart) needsLiveConfirmation() bool  { return false }
+func (DeletePod) needsLiveConfirmation() bool    { return true }
 
 type (
 	// AddLearner adds a member for the slot to etcd's list.
@@ -148,15 +149,15 @@ type (
 		From, To     string
 		FromID, ToID uint64
 	}
-	// Retire records on the incarnation, before the removal is sent, that it is going to be removed. It is a step of its
-	// own when the removal has to wait.
+	// Retire records on a member's PVC, or its Pod with ephemeral storage, before the request is sent to etcd, that the
+	// member is going to be removed. It is a step of its own when the removal has to wait.
 	Retire struct {
 		Name   string
 		Volume string
 		PodUID types.UID
 		// Evidence means that the volume's data is corrupt, and has to be kept after the removal.
 		Evidence bool
-		// Diverged means that it may also hold acknowledged writes that the other members lack.
+		// Diverged means that the volume may also hold acknowledged writes that the other members lack.
 		Diverged bool
 	}
 	// Resume reverts Retire: the member is still listed, and no longer needs to be removed.
@@ -166,18 +167,18 @@ type (
 		PodUID types.UID
 	}
 	// RemoveMember permanently removes a member from etcd, then retires its volume and deletes its Pod. If the operator
-	// stops partway through, finishRemoval does the rest.
+	// stops partway through, scale.FinishRemoval does the rest.
 	RemoveMember struct {
 		Name string
 		ID   uint64
 		Why  string
-		// Record is written first; zero if it already has been.
+		// Record marks the member as being removed, and is written before the removal; zero if that has been done.
 		Record Retire
 	}
 	// RecordRetired records that etcd no longer lists the volume's member: it must never be started again.
 	RecordRetired struct {
 		Volumes []string
-		// Diverged keeps the volumes; see Retire.
+		// Diverged means that the volumes may hold acknowledged writes that the cluster lacks, and so are never deleted.
 		Diverged bool
 	}
 	// DeleteVolume deletes a retired volume.
@@ -200,14 +201,14 @@ func (s RecordRetired) String() string {
 }
 func (s DeleteVolume) String() string { return "delete the retired PVC " + s.Name }
 
-func (AddLearner) live() bool    { return false }
-func (Promote) live() bool       { return false }
-func (MoveLeader) live() bool    { return false }
-func (Retire) live() bool        { return false }
-func (Resume) live() bool        { return false }
-func (RemoveMember) live() bool  { return true }
-func (RecordRetired) live() bool { return true }
-func (DeleteVolume) live() bool  { return true }
+func (AddLearner) needsLiveConfirmation() bool    { return false }
+func (Promote) needsLiveConfirmation() bool       { return false }
+func (MoveLeader) needsLiveConfirmation() bool    { return false }
+func (Retire) needsLiveConfirmation() bool        { return false }
+func (Resume) needsLiveConfirmation() bool        { return false }
+func (RemoveMember) needsLiveConfirmation() bool  { return true }
+func (RecordRetired) needsLiveConfirmation() bool { return true }
+func (DeleteVolume) needsLiveConfirmation() bool  { return true }
 
 // Changes of running Pods in place. ApplyPodMetadata, RecordVolumeVersion and RecordSnapshots are ensures.
 type (
@@ -216,7 +217,8 @@ type (
 		Member string
 		PodUID types.UID
 	}
-	// RecordSurge records on a member's volume, or on its Pod when ephemeral, that it stands in for one in a lower slot.
+	// RecordSurge records on a member's volume, or on its Pod when ephemeral, that the member is a temporary stand-in for
+	// a member with a lower number.
 	RecordSurge struct {
 		Member string
 		Volume string
@@ -236,7 +238,7 @@ type (
 		Image   string
 	}
 	// ResizePod changes the CPU and memory of a running Pod without restarting its container. Template identifies the
-	// template that requests it.
+	// template that requests the new resources.
 	ResizePod struct {
 		Member   string
 		PodUID   types.UID
@@ -259,11 +261,11 @@ func (s PatchPod) String() string {
 }
 func (s ResizePod) String() string { return "resize CPU and memory of " + s.Member + " in place" }
 
-func (RecordSurge) live() bool         { return false }
-func (ApplyPodMetadata) live() bool    { return false }
-func (RecordVolumeVersion) live() bool { return false }
-func (PatchPod) live() bool            { return true }
-func (ResizePod) live() bool           { return false }
+func (RecordSurge) needsLiveConfirmation() bool         { return false }
+func (ApplyPodMetadata) needsLiveConfirmation() bool    { return false }
+func (RecordVolumeVersion) needsLiveConfirmation() bool { return false }
+func (PatchPod) needsLiveConfirmation() bool            { return true }
+func (ResizePod) needsLiveConfirmation() bool           { return false }
 
 type (
 	// EnableDowngrade makes etcd lower its cluster version to the target minor version, such as "3.6", and convert its
@@ -288,6 +290,6 @@ func (s RecordSnapshots) String() string {
 	return "record that all members have saved a snapshot"
 }
 
-func (EnableDowngrade) live() bool { return true }
-func (CancelDowngrade) live() bool { return true }
-func (RecordSnapshots) live() bool { return false }
+func (EnableDowngrade) needsLiveConfirmation() bool { return true }
+func (CancelDowngrade) needsLiveConfirmation() bool { return true }
+func (RecordSnapshots) needsLiveConfirmation() bool { return false }

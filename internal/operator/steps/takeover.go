@@ -9,17 +9,18 @@ import (
 
 // Ensures and steps that take over a running etcd. Record names the recovery ConfigMap.
 type (
-	// BeginTakeOver records the consent. From then on the restore Pod may fence the source.
+	// BeginTakeOver records the user's approval. From then on, the Pod that copies the source may stop its writes with an
+	// alarm, the fence.
 	BeginTakeOver struct {
 		Record string
 		Trial  state.Trial
 	}
-	// RecordFence records when the pause began; an ensure.
+	// RecordFence records when the fence stopped the source's writes; an ensure.
 	RecordFence struct {
 		Record string
 		At     time.Time
 	}
-	// RecordFinalCopy records the copy that was taken behind the fence.
+	// RecordFinalCopy records the copy that was taken while the source was fenced.
 	RecordFinalCopy struct {
 		Record string
 		Copy   podresult.SourceReport
@@ -37,9 +38,9 @@ type (
 	}
 	// RecordReturn records that the source runs with its data, after which the members stop for the rollback.
 	RecordReturn struct{ Record string }
-	// RecordRollBack gives the cluster up for its source: no member starts after it.
+	// RecordRollBack records that the takeover is rolled back to the source. No member starts after this step.
 	RecordRollBack struct{ Record string }
-	// ResumeSource lifts the fence of the source that the cluster was given up for.
+	// ResumeSource lifts the fence after a rollback, so that the source accepts writes again.
 	ResumeSource struct{ Record string }
 )
 
@@ -55,12 +56,12 @@ func (RecordReturn) String() string   { return "record that the source can take 
 func (RecordRollBack) String() string { return "record that this cluster never starts again" }
 func (ResumeSource) String() string   { return "lift the fence, so that the source accepts writes again" }
 
-func (BeginTakeOver) live() bool     { return true }
-func (RecordFence) live() bool       { return false }
-func (RecordFinalCopy) live() bool   { return true }
-func (RecordLaterWrites) live() bool { return false }
-func (CancelTakeOver) live() bool    { return true }
-func (LiftFence) live() bool         { return true }
-func (RecordReturn) live() bool      { return true }
-func (RecordRollBack) live() bool    { return true }
-func (ResumeSource) live() bool      { return true }
+func (BeginTakeOver) needsLiveConfirmation() bool     { return true }
+func (RecordFence) needsLiveConfirmation() bool       { return false }
+func (RecordFinalCopy) needsLiveConfirmation() bool   { return true }
+func (RecordLaterWrites) needsLiveConfirmation() bool { return false }
+func (CancelTakeOver) needsLiveConfirmation() bool    { return true }
+func (LiftFence) needsLiveConfirmation() bool         { return true }
+func (RecordReturn) needsLiveConfirmation() bool      { return true }
+func (RecordRollBack) needsLiveConfirmation() bool    { return true }
+func (ResumeSource) needsLiveConfirmation() bool      { return true }

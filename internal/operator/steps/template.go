@@ -2,7 +2,7 @@ package steps
 
 import "github.com/quorate/quorate/internal/cluster/state"
 
-// RecordTemplate records in the latch the last template that worked, and who gets the spec's instead.
+// RecordTemplate records in the latch the last template that worked, and which members get the spec's template instead.
 type RecordTemplate struct {
 	Template string
 	Canaries state.Canaries
@@ -10,4 +10,4 @@ type RecordTemplate struct {
 
 func (RecordTemplate) String() string { return "record the proven template in the bootstrap ConfigMap" }
 
-func (RecordTemplate) live() bool { return false }
+func (RecordTemplate) needsLiveConfirmation() bool { return false }
