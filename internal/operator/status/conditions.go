@@ -90,7 +90,7 @@ func available(c *state.Cluster) metav1.Condition {
 	switch {
 	case c.Etcd.Serving && c.VoterCount() == 1:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonSingleMember
-		cond.Message = "the only member is serving; no failure is tolerated, and a node drain causes downtime" +
+		cond.Message = "the only member has quorum; no failure is tolerated, and a node drain causes downtime" +
 			withoutClients(c)
 	case c.Etcd.Serving:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonQuorate
