@@ -5,7 +5,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
@@ -110,8 +109,8 @@ type Seeding struct {
 	Retained []Volume
 	// ArchiveSources are the cluster's EtcdArchives, and the archive that it restores from whenever it is new.
 	ArchiveSources []ArchiveSource
-	// OtherHistories are the waits of the cluster's EtcdArchives about other histories in their folders.
-	OtherHistories []v1alpha1.Wait
+	// OtherHistories are the problems of the cluster's EtcdArchives about other histories in their folders.
+	OtherHistories reasons.Problems
 	// Archives maps each EtcdArchive in the namespace to the name of its cluster. It is nil if they are unknown.
 	Archives map[string]string
 }

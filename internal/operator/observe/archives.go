@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
 // readArchives reads which EtcdArchives exist, and what those of the cluster report about other histories.
@@ -42,10 +42,8 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 				Stored: ptr.Deref(a.Status.StoredRevision, 0), Received: ptr.Deref(a.Status.ReceivedRevision, 0),
 			})
 		}
-		for _, w := range a.Status.Waits {
-			if a.Spec.ClusterName == c.Object.Name && reasons.OfHistories(w) {
-				c.OtherHistories = append(c.OtherHistories, *w.DeepCopy())
-			}
+		if a.Spec.ClusterName == c.Object.Name {
+			c.OtherHistories = append(c.OtherHistories, backups.RememberedBy(&a).OtherLineages...)
 		}
 	}
 	return nil

@@ -221,8 +221,8 @@ func otherHistories(c *state.Cluster) reasons.Problems {
 		return nil
 	}
 	var all reasons.Problems
-	for _, w := range c.OtherHistories {
-		if p := reasons.OfWait(w); p.MayBeAbout(metadata.FormatID(c.Latch.ClusterID)) {
+	for _, p := range c.OtherHistories {
+		if p.MayBeAbout(metadata.FormatID(c.Latch.ClusterID)) {
 			all = append(all, p)
 		}
 	}

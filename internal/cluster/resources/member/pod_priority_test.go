@@ -26,7 +26,7 @@ func TestPod_HeldClassFormat(t *testing.T) {
 			if tc.inSpec != "" {
 				c.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{PriorityClassName: &tc.inSpec}}
 			}
-			pod := Pod(c, spectest.Bootstrapped(c, 1, "3.6.16"), state.Start{HeldClass: tc.held})
+			pod := Pod(c, spectest.Bootstrapped(c, 1, "3.6.16"), state.Start{InitialCluster: "demo-1=http://demo-1", HeldClass: tc.held})
 			if got := pod.Annotations["quorate.dev/priority-class-held"]; got != tc.annotation || pod.Spec.PriorityClassName != tc.want {
 				t.Errorf("the Pod has the class %q and the annotation %q", pod.Spec.PriorityClassName, got)
 			}
