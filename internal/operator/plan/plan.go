@@ -3,7 +3,7 @@
 //
 //	plan        the rules and checks in their order
 //	rules/*     one package for each feature; none imports another
-//	procedures  what several rules do: restart or remove a member, seed a volume
+//	procedures  what several rules do: restart or remove a member, fill a new volume with data
 //	planner     what a rule can do: propose a step, report a problem
 //	facts/*     what is true of the cluster, if several features need it
 //
@@ -99,27 +99,27 @@ var rules = []entry{
 	check(certificates.CheckClock), // first, because it can cause any other problem
 
 	// May this cluster be touched at all?
-	rule(guards.Deleting),                 // Kubernetes collects what it owns
-	rule(recovery.DeleteCopiedPods),       // they endanger the cluster in another namespace
+	rule(guards.Deleting),                 // Kubernetes garbage-collects the cluster's objects
+	rule(recovery.DeleteCopiedPods),       // copied Pods endanger the original in another namespace
 	rule(repair.AdvanceAppliedIndex),      // changes nothing, and a member may need it to serve
 	rule(agreement.HashData),              // changes nothing, and the status depends on the hashes
-	rule(guards.Paused),                   // an administrator is working on it
+	rule(guards.Paused),                   // an administrator is working on the cluster
 	rule(guards.StrayVolumes),             // an ephemeral cluster would take over data that was promised to be kept
-	rule(guards.Ownership),                // objects with its names have another owner or cannot be read
+	rule(guards.Ownership),                // objects with the cluster's names have another owner or cannot be read
 	rule(canary.RecordProvenTemplate),     // decides from which template every later rule starts a Pod
-	rule(guards.InvalidSpec),              // no member is created from it
+	rule(guards.InvalidSpec),              // no member is created from an invalid spec
 	rule(guards.TLSModeChanged),           // there is no way back to plain text
-	rule(objects.ApplyServicesAndRecords), // harmless, and the seals must never wait
+	rule(objects.ApplyServicesAndRecords), // harmless, and marking a member as started must never wait
 	rule(objects.ApplyPeerAddresses),      // before anyone asks for a peer's name
-	rule(takeover.RollBack),               // no member runs once the source can take over again
+	rule(takeover.RollBack),               // no member runs once the old etcd can serve again
 	rule(space.GrowVolumes),               // a full volume may be what everything else waits for
 
 	// Is something under way that must not be disturbed, or has the cluster yet to begin?
 	rule(guards.OperationInFlight),       // a defragmenting member does not respond, but is still needed
 	rule(rollout.ApplyPodMetadata),       // causes no disruption
-	rule(certificates.Reconcile),         // without them no member starts
-	rule(reseed.CleanUp),                 // its Pods are in the way of the next one
-	rule(takeover.Advance),               // exclusive, because the source may be fenced
+	rule(certificates.Reconcile),         // no member starts without certificates
+	rule(reseed.CleanUp),                 // leftover Pods would block the next restore or recovery
+	rule(takeover.Advance),               // exclusive, because the old etcd's writes may be stopped
 	rule(reseed.Advance),                 // a new cluster replaces this one: exclusive once members stop
 	rule(takeover.GuardPreviousData),     // a new cluster must not hide the data of the etcd that it replaces
 	rule(recovery.HandleRetainedVolumes), // nor the data of an earlier cluster with its name
@@ -134,22 +134,22 @@ var rules = []entry{
 	rule(rollout.ProtectRestartingPods),  // an interruption is not over yet
 	rule(scale.FinishRemoval),            // a removal in progress finishes first
 	rule(recovery.HandleReboundVolumes),  // a copy of the data may be older than what was acknowledged
-	rule(hibernation.StopMembers),        // nothing is repaired while it is hibernated
+	rule(hibernation.StopMembers),        // nothing is repaired while the cluster is hibernated
 	rule(recovery.HandleQuorumLoss),      // a majority cannot come back: an administrator decides
 	rule(agreement.HandleStaleVoters),    // a leader with other voters may be why no majority is healthy
 	rule(guards.NoMajority),              // a majority may come back: no change of the membership until then
-	rule(certificates.RestartUntrusting), // they accept no connections until they restart
+	rule(certificates.RestartUntrusting), // members with an outdated CA accept no connections
 	rule(canary.ReportOutageEdit),        // no rollout runs without a majority
 
 	// What endangers data or writes, before what is merely wanted.
 	rule(agreement.CompareData),       // etcd's own check was skipped, to start sooner
 	rule(agreement.HandleAlarms),      // some data is corrupt: no member is removed on a guess
 	rule(space.ResolveNoSpace),        // etcd accepts no writes
-	rule(upgrade.ManageDowngrade),     // it blocks new members, so it is canceled first
-	rule(leader.MoveFromStopping),     // its etcd runs for only a few more seconds
+	rule(upgrade.ManageDowngrade),     // a downgrade blocks new members, so it is canceled first
+	rule(leader.MoveFromStopping),     // the leader's etcd runs for only a few more seconds
 	rule(repair.ReplaceLost),          // one more failure could cost the majority
 	rule(repair.ReportUnmetRequests),  // the user is waiting for an answer
-	rule(repair.ReplaceDuringScaleUp), // a request goes before more voters
+	rule(repair.ReplaceDuringScaleUp), // a requested replacement goes before more voters
 	rule(leader.MoveFromUnfit),        // an eviction would cost an election, and clients wait
 	rule(scale.AdvanceLearner),        // one change of the membership at a time
 	rule(repair.StartMissingPods),     // a voter that is down is restarted
@@ -167,10 +167,10 @@ var rules = []entry{
 	rule(scale.Up),                          // more voters first, so that a failure costs less
 	rule(scale.AddBeforeRelocation),         // a relocation never reduces redundancy
 	rule(scale.Down),                        // last, because it takes redundancy away
-	rule(canary.ReportHeldRollout),          // after the work that it waits for
+	rule(canary.ReportHeldRollout),          // after the work that a held rollout waits for
 
 	// What can wait until all is well.
-	rule(slow.RestartAvoided),        // its clients move to the other members
+	rule(slow.RestartAvoided),        // a slow member's clients move to the other members
 	rule(scale.DeleteRetiredVolumes), // volumes of removed members, once they cannot be needed
 	rule(space.DefragmentAtRest),     // never urgent
 	rule(scale.MoveBack),             // needs room for one more member, and so gives way to every restart
@@ -235,7 +235,7 @@ func rule(evaluate func(*planner.Planner)) entry {
 	return entry{name: path.Base(runtime.FuncForPC(reflect.ValueOf(evaluate).Pointer()).Name()), evaluate: evaluate}
 }
 
-// always is a rule that runs even then.
+// always is a rule that runs even after an earlier rule has ended the evaluation.
 func always(evaluate func(*planner.Planner)) entry {
 	e := rule(evaluate)
 	e.always = true

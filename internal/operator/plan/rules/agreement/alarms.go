@@ -20,7 +20,8 @@ func HandleAlarms(w *planner.Planner) {
 	for _, a := range w.Cluster.Etcd.Alarms {
 		switch means := a.Means(); {
 		case means.Fence:
-			// Invariant: a fence is never disarmed here. The cluster that set it may already serve this data.
+			// Invariant: the alarm with which a takeover stops all writes (the fence) is never disarmed here. The cluster that
+			// set the alarm may already serve this data.
 			handleWriteFence(w, a)
 		case means.DataDiffers:
 			handleCorruption(w, a)
@@ -30,8 +31,8 @@ func HandleAlarms(w *planner.Planner) {
 	}
 }
 
-// handleWriteFence handles the alarm with which another cluster takes over this one. Members that are down are
-// still restarted.
+// handleWriteFence reports the alarm with which another cluster stops all writes here, in order to copy the data and
+// take over. Members that are down are still restarted.
 func handleWriteFence(w *planner.Planner, a state.Alarm) {
 	w.Report(reasons.Fenced.About(metadata.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
 		Blocking(planner.Membership | planner.Cleanup).Brief())
@@ -52,8 +53,9 @@ func handleUnknownAlarm(w *planner.Planner, a state.Alarm) {
 		Then("Until it is disarmed, only lost members are replaced, and no volume is deleted").Blocking(forbidden))
 }
 
-// handleCorruption handles a corruption alarm, during which etcd rejects writes. Another rule replaces the member, and
-// the alarm is then disarmed. What a majority cannot settle is left to an administrator.
+// handleCorruption handles a corruption alarm, during which etcd rejects writes. repair.ReplaceLost replaces the
+// corrupt member, and the alarm is then disarmed. If no majority shows whose data is wrong, an administrator must
+// decide.
 func handleCorruption(w *planner.Planner, a state.Alarm) {
 	c := w.Cluster
 	alarm := func(what string) reasons.Problem {
@@ -62,7 +64,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 	unsettled := alarm(" for " + a.Member + " and is rejecting writes").Blocking(planner.Membership | planner.Cleanup)
 	wrong := c.MembersWith(func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && health.IsCorrupt(c, m) })
 	switch {
-	case recoveredWith(c, a):
+	case alarmConcernsRecoveredData(c, a):
 		w.Report(reasons.DataDiffers.About(a.Member).Do(reasons.AcceptData))
 		w.Report(unsettled.Then("The cluster was recovered from the data of one member, and that data may be corrupt"))
 	case canDisarm(c, a):
@@ -81,17 +83,18 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 	}
 }
 
-// recoveredWith reports whether the alarm is, or may be, about the data that this cluster was recovered from. All other
-// members copied their data from that member, so their agreement proves nothing.
-func recoveredWith(c *state.Cluster, a state.Alarm) bool {
+// alarmConcernsRecoveredData reports whether the alarm is, or may be, about the data that this cluster was recovered
+// from. All other members copied their data from the one member that the recovery chose, so their agreement proves
+// nothing.
+func alarmConcernsRecoveredData(c *state.Cluster, a state.Alarm) bool {
 	return slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
 		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || (a.ID == 0 && c.CountAgreeingVoters() == c.VoterCount()))
 	})
 }
 
-// canDisarm reports whether the alarm can be disarmed. Invariant: the linearizable list lacks the member that it names,
-// and a majority holds identical data. If it names no member, there are several voters, and all hold identical data up
-// to the same last revision.
+// canDisarm reports whether the alarm can be disarmed. Invariant: etcd's linearizable member list no longer has the
+// member that the alarm names, and a majority holds identical data. If the alarm names no member, there are several
+// voters, and all hold identical data up to the same last revision.
 func canDisarm(c *state.Cluster, a state.Alarm) bool {
 	if a.ID != 0 {
 		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && health.MajorityAgrees(c)
@@ -101,7 +104,7 @@ func canDisarm(c *state.Cluster, a state.Alarm) bool {
 }
 
 // corruptionAdvice is the advice for when no majority shows whose data is correct. The operator replaces no member in
-// that state, so it takes etcdctl. New members get the data of those that remain.
+// that state, so the user has to run etcdctl. New members get the data of the members that remain.
 func corruptionAdvice(c *state.Cluster) reasons.Action {
 	if c.CountAgreeingVoters() == c.VoterCount() && !state.RevisionsDiffer(c.Voters()) {
 		return reasons.DisarmAlarm

@@ -13,21 +13,22 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// comparisonPoll is how often a comparison is checked on that waits for other voters.
+// comparisonPoll is how often to check on a comparison of the members' data that is waiting for other voters.
 const comparisonPoll = 5 * time.Second
 
-// maxKeptVolumes is the budget of repairs for different data. After that many, the cause is probably a client.
+// maxKeptVolumes limits how many members are replaced automatically because their data differs. Each such replacement
+// leaves its old volume behind, so those volumes are counted. After that many, the cause is probably a client.
 const maxKeptVolumes = 2
 
-// HashData starts the hashes that package hashing has scheduled.
+// HashData makes members hash their data, so that it can be compared. Package hashing decides which hashes are due.
 func HashData(w *planner.Planner) {
 	for _, task := range w.Cluster.Etcd.HashesDue {
 		w.Ensure(steps.HashData{Task: task})
 	}
 }
 
-// CompareData acts on the hashes of members that started without etcd's initial corruption check, or whose comparison
-// is due for another reason.
+// CompareData compares the members' data hashes, and reports a difference or raises the corruption alarm. A comparison
+// is due when a member has started without etcd's initial corruption check, among other reasons.
 func CompareData(w *planner.Planner) {
 	c := w.Cluster
 	switch hashed, passed := procedures.HashedVoters(c), procedures.PassedComparison(c); {
@@ -41,7 +42,7 @@ func CompareData(w *planner.Planner) {
 		w.WakeAfter(comparisonPoll)
 	case len(hashed) == 0 && c.Etcd.DifferenceSuspected: // hashing a large database can take minutes
 		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, "the members have different writes at the same revision").
-			About(reasons.Corruption).Then("The operator is comparing their data" + lastFailure(c)))
+			About(reasons.Corruption).Then("The operator is comparing their data" + comparisonFailureSuffix(c)))
 		w.WakeAfter(comparisonPoll)
 	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
 	case len(passed) > 0:
@@ -55,15 +56,16 @@ func CompareData(w *planner.Planner) {
 	}
 }
 
-func lastFailure(c *state.Cluster) string {
+func comparisonFailureSuffix(c *state.Cluster) string {
 	if c.Etcd.ComparisonErr == "" {
 		return ""
 	}
 	return " (the last attempt failed: " + state.Truncate(c.Etcd.ComparisonErr, state.MaxQuoted) + ")"
 }
 
-// settleDifference raises the corruption alarm, as etcd's own checks do, and HandleAlarms acts on that. The alarm
-// stops all writes. So members that were already serving only get it if the operator can repair them by itself.
+// settleDifference handles differing hashes by raising the corruption alarm, as etcd's own checks do. HandleAlarms then
+// acts on the alarm. The alarm stops all writes, so if all members were already serving, it is raised only if the
+// operator can replace the dissenter by itself. Otherwise the difference is only reported.
 func settleDifference(w *planner.Planner, dissenter uint64) {
 	c := w.Cluster
 	m := c.MemberByID(dissenter)
@@ -83,7 +85,8 @@ func reportDifference(w *planner.Planner) {
 	w.Report(reasons.HashesDiffer.Problem().Do(reasons.RemoveCorruptMember.With(w.Cluster.HashCommand())).Blocking())
 }
 
-// HoldChangesOnDifference holds the planned changes until an administrator has decided whose data is correct.
+// HoldChangesOnDifference holds rollouts and scaling while the members' data differs, until an administrator has
+// decided whose data is correct.
 func HoldChangesOnDifference(w *planner.Planner) {
 	if w.WaitsFor(reasons.HashesDiffer.Reason) {
 		w.Forbid(planner.Membership | planner.Cleanup)
@@ -92,8 +95,8 @@ func HoldChangesOnDifference(w *planner.Planner) {
 }
 
 // soleDissenter returns the ID of the only member whose data differs from a majority's, or 0. Invariant: the operator
-// calls a member corrupt only if a majority of the voters agree on other data, and it has no revision that they lack:
-// it may hold the only copy of acknowledged writes.
+// calls a member corrupt only if a majority of the voters agree on other data, and the member has no revision that they
+// lack: otherwise it may hold the only copy of acknowledged writes.
 func soleDissenter(c *state.Cluster, hashed []state.Member) uint64 {
 	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.MatchesMajority)
 	if len(dissenters) != 1 {

@@ -12,7 +12,7 @@ import (
 // SaveRaftSnapshots makes the members save the snapshots that keep etcd 3.6 from forgetting membership changes.
 //
 // Invariant: no member is added, removed or restarted before the first snapshot, except in a repair. A repair only
-// waits for one attempt, because ensures run before the step.
+// waits for one attempt, because the steps added with Ensure run before the repair's step.
 func SaveRaftSnapshots(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Formed() {
@@ -30,7 +30,8 @@ func SaveRaftSnapshots(w *planner.Planner) {
 		w.Propose(planner.Membership, steps.EnableDowngrade{Target: state.SnapshotDowngrade, Save: true},
 			v1alpha1.ReasonSavingRaftSnapshots, "that forces raft snapshots, and "+why)
 	}
-	// Entries count only after the recorded index. A repair cannot wait for that record.
+	// Padding entries bring a snapshot closer only if they follow the recorded raft index. A repair cannot wait until that
+	// index is recorded.
 	beforeRepair := task.Wait && (w.Step() != nil || health.LacksFormerVoter(c))
 	if task.Entries > 0 && (beforeRepair || (recorded && w.Step() == nil)) {
 		w.Ensure(steps.PadLog{Entries: task.Entries})

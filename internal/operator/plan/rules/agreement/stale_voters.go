@@ -13,14 +13,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// HandleStaleVoters names the members that have forgotten a membership change, and takes the leadership from them. Once
-// another member leads, they count as lost.
+// HandleStaleVoters reports the members that have forgotten a membership change, and so count the wrong voters. It
+// transfers leadership away from them. Once another member leads, they count as lost.
 func HandleStaleVoters(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Formed() {
 		return
 	}
-	// One that was removed by hand stays on record until its volume is retired.
+	// A stale member that was removed by hand stays on record until its volume is marked as retired.
 	ids := slices.DeleteFunc(slices.Clone(c.Latch.StaleVoters), func(id uint64) bool {
 		return c.MemberByID(id) != nil || !c.HasTraceOf(id)
 	})

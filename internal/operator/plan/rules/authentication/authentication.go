@@ -1,5 +1,5 @@
-// Package authentication reports how etcd's authentication differs from the spec. Package controllers/access changes
-// it.
+// Package authentication reports how etcd's authentication differs from the spec. Package controllers/access applies
+// the changes.
 package authentication
 
 import (
@@ -36,7 +36,7 @@ func AwaitSpec(w *planner.Planner) {
 	}
 }
 
-// authenticationProblem says how authentication differs from the spec. It is zero if it does not.
+// authenticationProblem says how authentication differs from the spec. It returns the zero Problem if they match.
 func authenticationProblem(c *state.Cluster) reasons.Problem {
 	switch a, wanted := c.Authentication, permissions.WantsAuthentication(c.Object); {
 	case a.Problem.Message != "":
@@ -50,7 +50,8 @@ func authenticationProblem(c *state.Cluster) reasons.Problem {
 	case !wanted && a.Enabled:
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being disabled")
 	case a.Enabled && a.Outdated:
-		// Invariant: Ready for a generation means that the access that it withdraws is gone.
+		// Invariant: once the cluster is Ready for a generation of the spec, all access that this generation withdraws is
+		// gone.
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "etcd's users do not match spec.access yet")
 	default:
 		return reasons.Problem{}
@@ -88,7 +89,8 @@ func reportBypass(w *planner.Planner) {
 	}
 }
 
-// bypassIn returns how the cluster's users could get around their permissions in the release, or nil.
+// bypassIn returns the known bug with which the cluster's users could get around their permissions in the etcd release,
+// or nil.
 func bypassIn(c *state.Cluster, release string) *reasons.Cause {
 	switch {
 	case permissions.BypassAmong(release) != nil:

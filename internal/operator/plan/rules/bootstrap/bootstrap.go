@@ -1,4 +1,5 @@
-// Package bootstrap brings a new cluster to its first quorum, and rebuilds a lost latch.
+// Package bootstrap brings a new cluster to its first quorum, and rebuilds its latch if that is lost. The latch is the
+// ConfigMap that records the cluster's identity, and whether it has ever had a quorum.
 package bootstrap
 
 import (
@@ -22,8 +23,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// FormCluster brings a cluster to its first quorum, all members at once. The latch, created exclusively before the
-// first Pod, fixes size and identity; once it says formed, this rule never acts again.
+// FormCluster brings a new cluster to its first quorum, and starts all members at once. Before the first Pod, it
+// creates the latch, a ConfigMap that fixes the cluster's size and identity and that only one writer can create. Once
+// the latch records that a quorum has formed, this rule never acts again.
 func FormCluster(w *planner.Planner) {
 	c := w.Cluster
 	switch {
@@ -31,13 +33,13 @@ func FormCluster(w *planner.Planner) {
 		restoreLatch(w)
 	case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming,
-			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(withoutPVCs(c)).
+			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(missingPVCsAdvice(c)).
 			Blocking(planner.Everything))
 	case c.Latch == nil && c.LastReport().HasEndpoints:
 		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
 		// EtcdCluster has no status.
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
-			metadata.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(planner.Everything))
+			metadata.LatchName(c.Object.Name)+" can be found").Do(nothingLeftAdvice(c)).Blocking(planner.Everything))
 	case c.Latch == nil && c.Object.Spec.Restore != nil:
 		w.Propose(planner.Creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
 			"this cluster is new, and its members wait for spec.restore")
@@ -52,16 +54,17 @@ func FormCluster(w *planner.Planner) {
 	w.End()
 }
 
-// startFirstMembers starts the members of the latch and watches them become quorate.
+// startFirstMembers starts the members of a new cluster, and records in the latch when they have formed a quorum. It
+// retries a bootstrap that has failed.
 func startFirstMembers(w *planner.Planner) {
 	c := w.Cluster
-	withdrawUnused(w)
+	correctUnusedRecords(w)
 	recordBootstrapVersion(w)
 	clearEarlierGenerations(w)
 	reportDeferredVersion(w)
-	if formedNow(c) {
+	if hasReachedFirstQuorum(c) {
 		w.Ensure(steps.FormLatch{})
-	} else if why := bootstrapFailed(c); why != "" && bootstrapPausing(c) {
+	} else if why := whyBootstrapFailed(c); why != "" && bootstrapPausing(c) {
 		w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster formed: the bootstrap "+
 			"will be retried %s after the last attempt", why, bootstrapPause(c.Latch.Generation))).Blocking(planner.Creation))
 		w.WakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
@@ -92,7 +95,7 @@ func startFirstMembers(w *planner.Planner) {
 		w.Propose(planner.Creation, steps.StartMembers{Members: launches}, v1alpha1.ReasonBootstrapping,
 			"the cluster is starting with etcd "+versions.ForBootstrap(c))
 	}
-	waitForMembers(w)
+	reportStartingMembers(w)
 }
 
 // bootstrapPause is the delay before a bootstrap is retried. It grows with each failure, up to five minutes, because
@@ -101,16 +104,16 @@ func bootstrapPause(generation int64) time.Duration {
 	return min(time.Duration(generation-1)*10*time.Second, 5*time.Minute)
 }
 
-// bootstrapPausing reports whether the pause is not over. A generation from the future was recorded by another clock:
-// no pause.
+// bootstrapPausing reports whether the delay before the next bootstrap attempt is still running. If the last attempt
+// seems to lie in the future, another clock recorded it, and there is no delay.
 func bootstrapPausing(c *state.Cluster) bool {
 	elapsed := c.Now.Sub(c.Latch.Since)
 	return elapsed >= 0 && elapsed < bootstrapPause(c.Latch.Generation)
 }
 
-// formedNow reports whether a majority of the bootstrap is sealed and serves: no acknowledged write can be lost any
-// more by a member that starts empty.
-func formedNow(c *state.Cluster) bool {
+// hasReachedFirstQuorum reports whether a majority of the first members serves and is sealed, that is, marked so that
+// it never starts without its data. From then on, a member that starts empty cannot lose an acknowledged write.
+func hasReachedFirstQuorum(c *state.Cluster) bool {
 	sealed := 0
 	for _, m := range c.Members {
 		if m.Sealed() && m.Listed {
@@ -120,13 +123,14 @@ func formedNow(c *state.Cluster) bool {
 	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)
 }
 
-// bootstrapFailed says why this generation can never form: so many members lost their data, or their volume's content,
-// after they ran (or may have) that the rest is not a majority. None may start empty under its ID, so the generation is
-// abandoned. Invariant: the latch does not say formed, so the client Services never existed and no write was
-// acknowledged; RestartBootstrap checks that again by writing the latch at the resourceVersion that it saw. While a
-// majority remains, it may have formed unobserved, so it continues and the lost members are replaced afterward. An
-// volumes.WhyPVCOutdated counts as lost.
-func bootstrapFailed(c *state.Cluster) string {
+// whyBootstrapFailed says why the current bootstrap attempt (a generation) can never reach a quorum; empty if it still
+// can. An attempt fails when so many members have lost their data, after they ran or may have run, that the rest is not
+// a majority. None may start empty under its ID, so the attempt is abandoned. Invariant: the latch records no quorum
+// yet, so the client Services never existed and no write was acknowledged; RestartBootstrap checks that again by
+// writing the latch at the resourceVersion that it saw. While a majority remains, it may have formed unobserved, so the
+// attempt continues and the lost members are replaced afterward. A member whose pending PVC no longer matches the spec
+// (volumes.WhyPVCOutdated) counts as lost.
+func whyBootstrapFailed(c *state.Cluster) string {
 	var gone, waiting []string
 	for _, m := range c.Members {
 		switch {
@@ -146,8 +150,8 @@ func bootstrapFailed(c *state.Cluster) string {
 	}
 }
 
-// clearEarlierGenerations deletes what a failed bootstrap left. Invariant: an earlier generation exists only together
-// with the latch of a later one, which replaced it while no quorum had ever been seen.
+// clearEarlierGenerations deletes the Pods and PVCs of failed bootstrap attempts. Invariant: an earlier generation
+// exists only together with the latch of a later one, which replaced it while no quorum had ever been seen.
 func clearEarlierGenerations(w *planner.Planner) {
 	c := w.Cluster
 	for _, p := range c.Leftovers.Pods {
@@ -164,7 +168,7 @@ func clearEarlierGenerations(w *planner.Planner) {
 	}
 }
 
-func waitForMembers(w *planner.Planner) {
+func reportStartingMembers(w *planner.Planner) {
 	var waiting []state.Member
 	for _, m := range w.Cluster.Members {
 		if !m.Sealed() || m.Health == state.Unhealthy {
@@ -192,8 +196,9 @@ func allLackLeader(c *state.Cluster) bool {
 	return len(searching) > 1 && len(searching) == len(c.Members)
 }
 
-// withdrawUnused corrects the record of a volume whose etcd started after all, while its Pod was being deleted.
-func withdrawUnused(w *planner.Planner) {
+// correctUnusedRecords corrects a PVC that is recorded as never used, if etcd started on it after all while its Pod was
+// being deleted.
+func correctUnusedRecords(w *planner.Planner) {
 	for _, m := range w.Cluster.Members {
 		if m.Volume != nil && m.Volume.Unused && m.Pod != nil && !health.NeverRan(w.Cluster, m) {
 			w.Ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: m.Pod.Version})
@@ -201,7 +206,8 @@ func withdrawUnused(w *planner.Planner) {
 	}
 }
 
-// recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.
+// recordBootstrapVersion records in the latch which etcd version the new cluster starts with. No member is started
+// until the latch has the right minor version.
 func recordBootstrapVersion(w *planner.Planner) {
 	switch v, recorded := versions.ForBootstrap(w.Cluster), w.Cluster.Latch.Version; {
 	case recorded == v:

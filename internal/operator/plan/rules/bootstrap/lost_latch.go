@@ -17,17 +17,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// restoreLatch recreates a lost latch from what the incarnations record, so that existing data is resumed and never
-// bootstrapped over. Any member that ran, or joined later, proves that the cluster had formed.
+// restoreLatch recreates the lost latch ConfigMap from what the members' PVCs and Pods record, so that existing data is
+// resumed and never bootstrapped over. Any member that ran, or joined later, proves that the cluster had formed.
 func restoreLatch(w *planner.Planner) {
 	c := w.Cluster
 	origins := map[health.Origin]bool{}
-	// Etcd's cluster version was never raised above the lowest.
+	// etcd never raises its cluster version above the lowest version that a member runs.
 	formed, version := false, cmp.Or(versions.LowestRunning(c), c.Version())
 	for _, m := range c.Members {
 		o := health.OriginOf(m)
 		origins[o] = true
-		latch := latchOf(c, o, version)
+		latch := latchForOrigin(c, o, version)
 		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
 			records.LatchMembers(asBootstrapped(c), latch),
 			func(in state.Incarnation) bool { return in.MemberID == m.ID })
@@ -39,7 +39,7 @@ func restoreLatch(w *planner.Planner) {
 		return
 	}
 	for o := range origins {
-		latch := latchOf(c, o, version)
+		latch := latchForOrigin(c, o, version)
 		latch.Formed, latch.LogSince = formed, "" // nothing records with which version it began
 		for _, in := range records.LatchMembers(asBootstrapped(c), latch) {
 			latch.Launched = append(latch.Launched, in.MemberID)
@@ -54,11 +54,12 @@ func restoreLatch(w *planner.Planner) {
 	}
 }
 
-func latchOf(c *state.Cluster, o health.Origin, version string) state.Latch {
+func latchForOrigin(c *state.Cluster, o health.Origin, version string) state.Latch {
 	return records.NewLatchWith(asBootstrapped(c), o.Generation, o.Token, o.Size, version, bootstrappedWithTLS(c, o))
 }
 
-// asBootstrapped is the EtcdCluster in the namespace of its bootstrap, from which etcd derived the IDs in the data.
+// asBootstrapped returns a copy of the EtcdCluster with the namespace in which it was first bootstrapped. etcd derived
+// the IDs in the data from that namespace.
 func asBootstrapped(c *state.Cluster) *v1alpha1.EtcdCluster {
 	obj := c.Object.DeepCopy()
 	obj.Namespace = cmp.Or(c.CopiedFrom(), obj.Namespace)
@@ -75,13 +76,13 @@ func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
 	})
 }
 
-// withoutPVCs is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
-func withoutPVCs(c *state.Cluster) reasons.Action {
+// missingPVCsAdvice is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
+func missingPVCsAdvice(c *state.Cluster) reasons.Action {
 	return reasons.RelabelOrRecreate.With(metadata.LabelCluster, c.Object.Name)
 }
 
-// withoutAnything is the advice for when nothing remains of a cluster that has run before.
-func withoutAnything(c *state.Cluster) reasons.Action {
+// nothingLeftAdvice is the advice for when nothing remains of a cluster that has run before.
+func nothingLeftAdvice(c *state.Cluster) reasons.Action {
 	outcome := "start empty"
 	if c.Object.Spec.Restore != nil {
 		outcome = "run spec.restore"

@@ -1,4 +1,5 @@
-// Package canary records the last Pod template that worked, and chooses the members that try a new one.
+// Package canary records the last Pod template that worked, and chooses the members that try a new one. The former is
+// called the proven template, and those members are the canaries.
 package canary
 
 import (
@@ -23,9 +24,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// RecordProvenTemplate keeps the record of the last template that worked, and of the canaries that get the spec's
-// instead. It changes no Pod. Later rules see the updated record, and recreate a stopped Pod that has the wrong
-// template.
+// RecordProvenTemplate records the last Pod template that worked (the proven template), and which members try the
+// spec's new template instead (the canaries). It changes no Pod. Later rules see the updated record, and recreate a
+// stopped Pod that has the wrong template.
 //
 // Invariant: an unproven template stops at most one member that could run, and none that the cluster needs.
 func RecordProvenTemplate(w *planner.Planner) {
@@ -48,8 +49,8 @@ func RecordProvenTemplate(w *planner.Planner) {
 	}
 }
 
-// recordFirstTemplate takes the template of the healthy member that has run longest. In a cluster of an earlier
-// release, a member may be trying another one already.
+// recordFirstTemplate records the first Pod template that is known to work: the template of the healthy member that has
+// run longest. In a cluster that an earlier operator release created, a member may already be trying another template.
 func recordFirstTemplate(w *planner.Planner) {
 	c := w.Cluster
 	working := c.MembersWith(func(m state.Member) bool { return runsWell(m) && templateOf(c, m) != "" })
@@ -67,7 +68,7 @@ func recordFirstTemplate(w *planner.Planner) {
 	w.Ensure(record)
 }
 
-// templateOf returns the template that a member with a Pod has.
+// templateOf returns the template from which the member's Pod was created. The member must have a Pod.
 func templateOf(c *state.Cluster, m state.Member) string {
 	class := c.Object.Spec.Storage.StorageClassName
 	if volumes.ClassMismatch(c, m.Volume) != "" {
@@ -81,8 +82,8 @@ func specHash(c *state.Cluster) string {
 	return member.TemplateHash(member.SpecTemplate(c) + ptr.Deref(c.Object.Spec.RestartedAt, ""))
 }
 
-// proveTemplate adds to the proven template what members have been healthy with for spec.minReadySeconds. It reports
-// whether all of the spec is proven now.
+// proveTemplate updates the record of the last template that worked with the settings that members have been healthy
+// with for spec.minReadySeconds. It reports whether that record now covers the whole spec.
 func proveTemplate(w *planner.Planner) bool {
 	c := w.Cluster
 	for _, m := range c.MembersWith(runsWell) {
@@ -101,7 +102,8 @@ func proveTemplate(w *planner.Planner) bool {
 	return !member.Unproven(c)
 }
 
-// chooseCanaries decides who gets the spec, other than the voter that a rollout chooses (procedures.MakeCanary).
+// chooseCanaries decides which members try the spec's new Pod template, and which return to the last template that
+// worked. In a normal rollout, procedures.MakeCanary chooses the voter instead.
 func chooseCanaries(w *planner.Planner) {
 	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
 	if hash := specHash(c); canaries.Spec != hash {
@@ -119,16 +121,16 @@ func chooseCanaries(w *planner.Planner) {
 		withdrawCanaries(w, withSpec)
 	case c.Hibernated():
 		setCanaries(w, nil, false)
-	case len(awaitingOutageEdit(c)) > 0 && !mayBeRestarting(c):
-		setCanaries(w, slices.Concat(canaries.Members, awaitingOutageEdit(c)), true)
+	case len(membersAwaitingOutageEdit(c)) > 0 && !mayBeRestarting(c):
+		setCanaries(w, slices.Concat(canaries.Members, membersAwaitingOutageEdit(c)), true)
 	case len(withProven) > 0 && templates.SpecValid(c):
 		rescueWithSpec(w, withProven)
 	case restoresOtherMinor(c):
 		setCanaries(w, append(slices.Clone(canaries.Members), state.NewCluster), true)
-	case startsApart(c) != "":
-		setCanaries(w, []string{startsApart(c)}, false)
-	case makesAttempt(c) != "":
-		setCanaries(w, []string{makesAttempt(c)}, false)
+	case learnerTryingSeparation(c) != "":
+		setCanaries(w, []string{learnerTryingSeparation(c)}, false)
+	case voterAskingForNode(c) != "":
+		setCanaries(w, []string{voterAskingForNode(c)}, false)
 		canaries.Attempt = true
 	case templates.RolloutHeld(c) && !canaries.Rescued:
 		setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
@@ -139,8 +141,8 @@ func chooseCanaries(w *planner.Planner) {
 	}
 }
 
-// startingCanary names a member that tries the spec with the Pod that it is about to get: a learner, or a voter while
-// the nodes have no room for a resize in place. It is empty if there is none.
+// startingCanary names a member that is about to get a Pod anyway, and so tries the spec's new template: a learner, or
+// a voter while the nodes have no room for a resize in place. It is empty if there is none.
 func startingCanary(c *state.Cluster) string {
 	noRoom := slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.Resize.Harmless })
 	for _, m := range c.Members {
@@ -151,7 +153,8 @@ func startingCanary(c *state.Cluster) string {
 	return ""
 }
 
-// restoresOtherMinor reports whether a restore has not yet tried another minor version, which its backup may need.
+// restoresOtherMinor reports whether a pending restore has yet to try the spec's etcd minor version, which differs from
+// the one in use and which the backup may need.
 func restoresOtherMinor(c *state.Cluster) bool {
 	return restores.Pending(c) && c.Latch.Canaries.Failure == nil && templates.SpecValid(c) &&
 		templates.OtherCanary(c, state.Member{}) == "" &&
@@ -165,13 +168,13 @@ func setCanaries(w *planner.Planner, members []string, rescued bool) {
 	}
 }
 
-// withdrawCanaries returns those that fail to the proven template, if the cluster cannot do without them. Otherwise the
-// rollout stays stalled, and continues as soon as the cause is fixed.
+// withdrawCanaries returns the members that fail with the spec's new template to the last template that worked, if the
+// cluster cannot do without them. Otherwise the rollout stays stalled, and continues as soon as the cause is fixed.
 func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
 	remaining := slices.Clone(canaries.Members)
 	for _, f := range failures {
-		if !mustWithdraw(w, f) {
+		if !mustRevertCanary(w, f) {
 			continue
 		}
 		remaining = slices.DeleteFunc(remaining, func(name string) bool { return name == f.name })
@@ -186,37 +189,39 @@ func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 	setCanaries(w, remaining, canaries.Rescued)
 }
 
-func mustWithdraw(w *planner.Planner, f startFailure) bool {
+func mustRevertCanary(w *planner.Planner, f startFailure) bool {
 	c := w.Cluster
 	switch learner := templates.SeparatingLearner(c); {
 	case c.Latch.Canaries.Rescued, f.slow && learner != nil && learner.Name == f.name:
 		return hadItsTurn(w, f)
-	case templates.UrgentWork(c) != "", otherVoterDown(c, f.name), f.ownData:
+	case templates.UrgentWork(c) != "", otherVoterDown(c, f.name), f.badData:
 		return true
 	case templates.AnyColocated(c):
 		return !c.Latch.Canaries.Attempt || !f.slow || hadItsTurn(w, f)
 	case f.problem.Reason == reasons.PolicyViolated.Reason: // dry runs detect the fix, so no member has to stay down
 		return true
 	default:
-		return f.holdsQuorum && (!f.slow || hadItsTurn(w, f))
+		return f.neededForQuorum && (!f.slow || hadItsTurn(w, f))
 	}
 }
 
-// rescueWithSpec gives the spec to all that cannot run with the proven template either, so that an edit can end an
-// outage. If the spec has failed too, the two take turns, because the cause of either failure may go away.
+// rescueWithSpec gives the spec's new template to the members that cannot run with the last template that worked, so
+// that an edit can end an outage. If the new template has failed too, the two take turns, because the cause of either
+// failure may go away.
 func rescueWithSpec(w *planner.Planner, failures []startFailure) {
 	canaries := w.Cluster.Latch.Canaries
 	members := slices.Clone(canaries.Members)
 	for _, f := range failures {
 		mayHelp := f.problem.Reason != reasons.Unschedulable.Reason || podSettingsEdited(w.Cluster)
-		if (canaries.Failure == nil && mayHelp) || (!f.ownData && hadItsTurn(w, f)) {
+		if (canaries.Failure == nil && mayHelp) || (!f.badData && hadItsTurn(w, f)) {
 			members = append(members, f.name)
 		}
 	}
 	setCanaries(w, members, true)
 }
 
-// hadItsTurn reports whether a template has failed for long enough to try the other one.
+// hadItsTurn reports whether a Pod has been failing for long enough to try the other template: the spec's new one, or
+// the last one that worked.
 func hadItsTurn(w *planner.Planner, f startFailure) bool {
 	turn := quorumloss.UsualStartTime
 	if f.slow {
@@ -229,7 +234,8 @@ func hadItsTurn(w *planner.Planner, f startFailure) bool {
 	return left <= 0
 }
 
-// turnEnd is when a Pod that was created at that time has had its turn.
+// turnEnd is when a failing Pod's template is given up. The turn begins with the Pod's creation or the last change of
+// the canaries, whichever is later.
 func turnEnd(c *state.Cluster, created time.Time, turn time.Duration) time.Time {
 	if since := c.Latch.Canaries.Since; since.After(created) {
 		return since.Add(turn)
@@ -237,7 +243,8 @@ func turnEnd(c *state.Cluster, created time.Time, turn time.Duration) time.Time 
 	return created.Add(turn)
 }
 
-// ReportHeldRollout says why the members keep the proven template, and keeps the failure of the spec in the status.
+// ReportHeldRollout says why the members keep the last template that worked instead of getting the spec's, and keeps in
+// the status how the spec's template failed.
 func ReportHeldRollout(w *planner.Planner) {
 	c := w.Cluster
 	if !templates.RolloutHeld(c) || !templates.SpecValid(c) {
@@ -267,7 +274,7 @@ func ReportHeldRollout(w *planner.Planner) {
 	w.Report(p)
 }
 
-// runsWell reports whether the member serves clients with everything that its Pod records.
+// runsWell reports whether the member is healthy and ready, and no resize of its Pod is pending.
 func runsWell(m state.Member) bool {
 	return m.Health == state.Healthy && m.Pod.Ready && m.Pod.Resize.Pending == ""
 }

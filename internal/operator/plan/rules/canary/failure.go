@@ -24,20 +24,22 @@ const slowStart = nodes.ArrivalTime
 
 // startFailure is a Pod that cannot run, possibly because of its template.
 type startFailure struct {
-	// name is the member's, or state.NewCluster.
+	// name is the member's name. It is state.NewCluster for a cluster that has not formed yet, and for the helper Pods of
+	// a restore or recovery.
 	name    string
 	problem reasons.Problem
-	// created is when the Pod was; zero if Kubernetes refuses it.
+	// created is when the Pod was created; zero if Kubernetes refuses to create it.
 	created time.Time
 	// slow means that the Pod may only need more time.
 	slow bool
-	// ownData means that etcd blames the member's data.
-	ownData bool
-	// holdsQuorum means that the other voters are no majority.
-	holdsQuorum bool
+	// badData means that etcd crashes because of the member's own data.
+	badData bool
+	// neededForQuorum means that the cluster has no quorum without this member, because it is one of at most two voters.
+	neededForQuorum bool
 }
 
-// startFailures returns those of the canaries, and those of all others.
+// startFailures returns the Pods that cannot run: first those that try the spec's new template, then those with the
+// last template that worked.
 func startFailures(c *state.Cluster) (withSpec, withProven []startFailure) {
 	add := func(f *startFailure) {
 		switch {
@@ -55,7 +57,8 @@ func startFailures(c *state.Cluster) (withSpec, withProven []startFailure) {
 	return withSpec, withProven
 }
 
-// memberFailure returns why the member cannot run with the template that it should have; nil if it may.
+// memberFailure returns why the member cannot run with the template that it should have. It is nil if the member runs,
+// may still start, or is down for another reason.
 func memberFailure(c *state.Cluster, m state.Member) *startFailure {
 	if m.Health != state.Unhealthy || noTemplateHelps(c, m) {
 		return nil
@@ -70,15 +73,16 @@ func memberFailure(c *state.Cluster, m state.Member) *startFailure {
 	if f == nil || (c.Latch.Canaries.Has(m.Name) && cannotGoBack(c, m)) {
 		return nil
 	}
-	f.name, f.ownData, f.holdsQuorum = m.Name, health.CrashesOnBadData(m), !m.Learner && c.VoterCount() <= 2
+	f.name, f.badData, f.neededForQuorum = m.Name, health.CrashesOnBadData(m), !m.Learner && c.VoterCount() <= 2
 	if !c.Formed() {
 		f.name = state.NewCluster
 	}
 	return f
 }
 
-// cannotGoBack reports whether the proven template would be even worse for a canary that crashes: it has less of the
-// memory that ran out, or the only member may have converted its data to a later minor version.
+// cannotGoBack reports whether the last template that worked would be even worse for a member that crashes with the new
+// one: the old template has less of the memory that ran out, or the only member may have converted its data to a later
+// minor version.
 func cannotGoBack(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.LastExit == nil || health.ExitedGracefully(*m.Pod.LastExit) {
 		return false
@@ -94,7 +98,8 @@ func memoryLimitOf(c *state.Cluster) int64 {
 	return limits.Memory().Value()
 }
 
-// podSettingsEdited reports whether the spec differs from the proven template in more than etcd's image and options.
+// podSettingsEdited reports whether the spec differs from the last template that worked in more than etcd's image and
+// options.
 func podSettingsEdited(c *state.Cluster) bool {
 	proven := member.AsProven(c).Object
 	return !equality.Semantic.DeepEqual(member.PodTemplateSpec(proven), member.PodTemplateSpec(c.Object)) ||
@@ -114,7 +119,8 @@ func noTemplateHelps(c *state.Cluster, m state.Member) bool {
 	return m.Wiped() || m.Rebound() || health.LossOfStorage(c, m).Why != ""
 }
 
-// awaitsTemplate reports whether the Pod is about to be recreated, so that its failure shows nothing.
+// awaitsTemplate reports whether the member's Pod is about to be recreated with the spec's new template, so that its
+// failure says nothing about that template.
 func awaitsTemplate(c *state.Cluster, m state.Member) bool {
 	if !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued || c.Ephemeral() || m.Pod.Running {
 		return false
@@ -139,7 +145,8 @@ func podFailure(c *state.Cluster, m state.Member) *startFailure {
 	return failureOf(c, problem, p.Created, silent, m.Name+" "+m.Reason)
 }
 
-// failureOf judges any Pod. One that shows no cause fails once it has not started in the usual time.
+// failureOf turns the problem of a member's or helper's Pod into a startFailure; nil if the Pod has not failed. A Pod
+// without a clear problem fails only once it has not started in the usual time.
 func failureOf(c *state.Cluster, p *reasons.Problem, created time.Time, unstarted bool, why string) *startFailure {
 	switch {
 	case p != nil && !p.Vague && p.Cause != reasons.VolumeNotProvisioned:
@@ -151,7 +158,8 @@ func failureOf(c *state.Cluster, p *reasons.Problem, created time.Time, unstarte
 	}
 }
 
-// helperFailure returns why a Pod that inspects, salvages or restores data cannot do so; nil if they may.
+// helperFailure returns why a helper Pod that inspects, copies or restores data cannot do so; nil if no helper Pod has
+// failed.
 func helperFailure(c *state.Cluster) *startFailure {
 	var f *startFailure
 	for _, i := range c.Inspections {
@@ -163,7 +171,8 @@ func helperFailure(c *state.Cluster) *startFailure {
 		f = cmp.Or(f, refusedPod(c))
 	case r.SeedPod.Failure != "" && !r.SeedPod.Refused &&
 		(c.Latch.Canaries.Has(state.NewCluster) || !podSettingsEdited(c)):
-		// It runs, and retries. Another template would only discard the download.
+		// The Pod that fills the new volume is running, and retries by itself. Another template would only discard the
+		// download.
 	case r.SeedPod.Failure != "":
 		f = &startFailure{problem: reasons.RestoreFailed.With(r.SeedPod.Failure), created: r.SeedPod.Created}
 	case r.Volume != nil && r.Volume.Problem() != nil && r.SeedPod.Problem == nil:

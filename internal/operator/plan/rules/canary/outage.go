@@ -15,25 +15,27 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// When nothing serves, the proven template protects no service. So an edit that is made during an outage is tried,
-// whatever the cause of the outage is. An edit from before may be that cause, and is not spread. Neither is
-// any edit while the members may only be restarting.
+// While the cluster is down, keeping the last template that worked protects no clients. So an edit of the spec that is
+// made during an outage is tried on all members that are down, whatever the cause of the outage is. An edit from before
+// the outage may be its cause, and is not given to more members. No edit is tried while the members may only be
+// restarting.
 
 // inOutage reports whether the cluster is down, and not only unreachable for the operator or stopped on request.
 func inOutage(c *state.Cluster) bool {
 	return c.Formed() && !c.Etcd.Serving && !c.Hibernated() && !health.MajorityReady(c)
 }
 
-// editedInOutage reports whether the edit that has just appeared followed an outage. It is false if the spec still has
-// an earlier edit that has failed while the cluster served.
+// editedInOutage reports whether the spec edit that has just been observed was made while the cluster was already down.
+// It is false if the spec still has an earlier edit that has failed while the cluster served.
 func editedInOutage(c *state.Cluster) bool {
 	earlier := c.Latch.Canaries
 	return inOutage(c) && c.LastReport().Down && (earlier.Failure == nil || earlier.InOutage)
 }
 
-// awaitingOutageEdit names those that are not yet canaries for such an edit. Once it has failed, only
-// rescueWithSpec tries it again. A seed Pod that is working keeps its template, and with it its download.
-func awaitingOutageEdit(c *state.Cluster) []string {
+// membersAwaitingOutageEdit names the members that should get a spec edit that was made during the outage, and have not
+// been chosen for it yet. Once the edit has failed, only rescueWithSpec tries it again. A Pod that is busy filling a
+// new volume keeps its template, and with it its download.
+func membersAwaitingOutageEdit(c *state.Cluster) []string {
 	canaries := c.Latch.Canaries
 	if !canaries.InOutage || canaries.Failure != nil || !inOutage(c) || !templates.SpecValid(c) {
 		return nil
@@ -48,9 +50,9 @@ func awaitingOutageEdit(c *state.Cluster) []string {
 	return slices.DeleteFunc(names, canaries.Has)
 }
 
-// mayBeRestarting reports whether a majority may still start with the proven template: it has neither failed nor had
-// its usual time. The age of the edit bounds that, because Pods that keep being recreated never get old. A recovery or
-// restore is no restart.
+// mayBeRestarting reports whether a majority may still start with the last template that worked: their Pods have
+// neither failed nor exceeded the usual start time. The age of the edit bounds that, because Pods that keep being
+// recreated never get old. A recovery or restore is no restart.
 func mayBeRestarting(c *state.Cluster) bool {
 	recent := func(t time.Time) bool { return c.Now.Sub(t) < quorumloss.UsualStartTime }
 	starting := c.MembersWith(func(m state.Member) bool {
@@ -60,12 +62,14 @@ func mayBeRestarting(c *state.Cluster) bool {
 	recovering := slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
 		return r == c.ActiveReseed() || (r.Switched(c.Latch) && !r.Finished)
 	})
-	// Without a quorum, a member whose Pod and PVC are gone is only in the latch. One of those may have been a learner.
+	// Without a quorum, a member whose Pod and PVC are gone is known only from the latch's list of launched members. One
+	// member in that list may have been a learner.
 	voters := max(c.VoterCount(), len(c.Latch.Launched)-1)
 	return !recovering && recent(c.Latch.Canaries.Since) && len(starting) >= quorum.Majority(voters)
 }
 
-// endOutage leaves the members that did not get the edit to a normal rollout.
+// endOutage runs once the cluster serves again. Members that have not got the edit from the outage yet are left to a
+// normal rollout.
 func endOutage(w *planner.Planner) {
 	c := w.Cluster
 	c.Latch.Canaries.InOutage = false
@@ -74,11 +78,12 @@ func endOutage(w *planner.Planner) {
 	})), c.Latch.Canaries.Rescued)
 }
 
-// ReportOutageEdit says why an edit waits, and how members that run without a quorum get it. The operator restarts no
-// running member then, because an election may be about to succeed.
+// ReportOutageEdit says why a spec edit that was made during an outage is not applied yet, and how the user can apply
+// it to members that run without a quorum. The operator restarts no running member then, because an election may be
+// about to succeed.
 func ReportOutageEdit(w *planner.Planner) {
 	c := w.Cluster
-	if inOutage(c) && len(awaitingOutageEdit(c)) > 0 && mayBeRestarting(c) {
+	if inOutage(c) && len(membersAwaitingOutageEdit(c)) > 0 && mayBeRestarting(c) {
 		at := c.Latch.Canaries.Since.Add(quorumloss.UsualStartTime)
 		w.WakeAfter(at.Sub(c.Now))
 		w.Report(reasons.Wait(v1alpha1.ReasonRollingOut, "members start with the last template that worked, and get the "+

@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// startsApart returns the name of a learner that is about to get its Pod, and tries the spec although the rollout is
-// held. It is empty if there is none, or if the spec has just failed.
-func startsApart(c *state.Cluster) string {
+// learnerTryingSeparation names a learner that is about to get its Pod, and tries the spec's new anti-affinity or
+// spread constraints although the rollout is on hold. It is empty if there is none, or if the spec has just failed.
+func learnerTryingSeparation(c *state.Cluster) string {
 	l := templates.SeparatingLearner(c)
 	if l == nil || l.Pod != nil || !templates.SpecValid(c) {
 		return ""
@@ -26,7 +26,8 @@ func startsApart(c *state.Cluster) string {
 	return l.Name
 }
 
-// explainColocated adds to the report of a held rollout what the voter lacks.
+// explainColocated adds to the problem p of a held rollout why the voter could not restart with the new anti-affinity
+// or spread constraints, and what to do.
 func explainColocated(w *planner.Planner, p reasons.Problem, m state.Member) reasons.Problem {
 	c, move := w.Cluster, m.Volume.PV.Move
 	if templates.AsksForNodes(c) {
@@ -43,7 +44,8 @@ func explainColocated(w *planner.Planner, p reasons.Problem, m state.Member) rea
 	return p.Do(reasons.SeparateMember.With(c.Object.Name, m.Name, c.Object.Namespace))
 }
 
-// explainPlaceholders asks for action once an autoscaler has had its time.
+// explainPlaceholders adds to the problem p of a held rollout that a member needs a new node, which a placeholder Pod
+// asks for. It asks the user to act only once an autoscaler has had time to add the node.
 func explainPlaceholders(w *planner.Planner, p reasons.Problem, colocated state.Member) reasons.Problem {
 	c, m := w.Cluster, colocated
 	lacksNode := func(m state.Member) bool {
@@ -59,7 +61,7 @@ func explainPlaceholders(w *planner.Planner, p reasons.Problem, colocated state.
 	var due time.Time
 	if pod := c.PlaceholderOf(m.Name); pod != nil {
 		due = pod.Created.Add(nodes.ArrivalTime)
-	} else if c.PlaceholderRefusal == "" || nextAttempt(c) != nil {
+	} else if c.PlaceholderRefusal == "" || nextVoterToAskForNode(c) != nil {
 		return p.Then(needs)
 	}
 	if c.Now.Before(due) {

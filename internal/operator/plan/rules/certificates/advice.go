@@ -16,7 +16,7 @@ func lostTrustAdvice(c *state.Cluster) reasons.Action {
 	if c.Ephemeral() {
 		return reasons.KeepPods.With(reasons.CopyData)
 	}
-	if names := onlyInPods(c); len(names) > 0 {
+	if names := membersWithDataOnlyInPods(c); len(names) > 0 {
 		return reasons.KeepPodsOf.With(reasons.CopyData, state.Abbreviate(names))
 	}
 	if why := whyCannotRestartAll(c); why != "" {
@@ -25,8 +25,8 @@ func lostTrustAdvice(c *state.Cluster) reasons.Action {
 	return reasons.DeleteAllPods
 }
 
-// onlyInPods names the members whose data would be lost or inaccessible after their Pods stop.
-func onlyInPods(c *state.Cluster) []string {
+// membersWithDataOnlyInPods names the members whose data would be lost or inaccessible after their Pods stop.
+func membersWithDataOnlyInPods(c *state.Cluster) []string {
 	var names []string
 	for _, m := range c.Members {
 		if (m.Pod != nil || m.Volume != nil) && health.WhyEndangered(c, m) != "" {

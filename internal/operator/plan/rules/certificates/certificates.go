@@ -1,4 +1,5 @@
-// Package certificates issues and renews certificates, and rotates the CAs.
+// Package certificates issues and renews certificates, and rotates the CAs. There are two sides, peers and clients,
+// each with its own CA.
 package certificates
 
 import (
@@ -15,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// Reconcile reconciles the CAs, the certificates that they sign, and the members' CA bundle.
-// While the clock is in doubt, it issues nothing and rotates no CA, because the members could reject the result.
+// Reconcile reconciles the CAs, the certificates that they sign, and the members' CA bundle. While the operator's clock
+// differs from the API server's, it issues nothing and rotates no CA, because the members could reject the result.
 func Reconcile(w *planner.Planner) {
 	if w.Cluster.TLS == nil {
 		return
@@ -26,7 +27,7 @@ func Reconcile(w *planner.Planner) {
 	}
 	rotateCA(w, state.PeerSide)
 	rotateCA(w, state.ClientSide)
-	asked := renewalAsked(w)
+	asked := renewalRequestTime(w)
 	for _, name := range state.CertificateNames() {
 		reconcileCertificate(w, name, asked)
 	}
@@ -34,9 +35,9 @@ func Reconcile(w *planner.Planner) {
 	refreshPods(w)
 }
 
-// renewalAsked is the time in the renewal annotation: certificates issued before it are renewed. It is zero if no
+// renewalRequestTime is the time in the renewal annotation: certificates issued before it are renewed. It is zero if no
 // renewal was requested, or it cannot be done now.
-func renewalAsked(w *planner.Planner) time.Time {
+func renewalRequestTime(w *planner.Planner) time.Time {
 	c := w.Cluster
 	asked := c.Object.Annotations[v1alpha1.AnnotationRenewCertificates]
 	if asked == "" {
@@ -62,7 +63,7 @@ func renewalAsked(w *planner.Planner) time.Time {
 }
 
 // reconcileCertificate issues a certificate that is missing, damaged, about to expire, outdated, or older than a
-// requested renewal, and publishes the CAs of its side with it.
+// requested renewal, and publishes the peer or client CA bundle in the same Secret.
 func reconcileCertificate(w *planner.Planner, name state.CertificateName, asked time.Time) {
 	c := w.Cluster
 	t := c.TLS
@@ -70,7 +71,7 @@ func reconcileCertificate(w *planner.Planner, name state.CertificateName, asked 
 	if !a.Recorded || noPodTrustsCA(c, name.Side()) {
 		return
 	}
-	why := outOfDate(w, name, cert, a, asked)
+	why := whyOutOfDate(w, name, cert, a, asked)
 	if needed := name == state.PeerCertificate || name == state.ServerCertificate; needed && lostForGood(c, name, cert) {
 		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"the certificate in Secret "+cert.Secret+" cannot be reissued, and members need it to start").
@@ -87,12 +88,12 @@ func reconcileCertificate(w *planner.Planner, name state.CertificateName, asked 
 	}
 }
 
-// outOfDate says why a certificate must be issued or copied again; empty if it need not or cannot be.
-func outOfDate(
+// whyOutOfDate says why a certificate must be issued or copied again; empty if it need not or cannot be.
+func whyOutOfDate(
 	w *planner.Planner, name state.CertificateName, cert state.Certificate, a state.CAState, asked time.Time,
 ) string {
 	if cert.External != nil {
-		return externalHasNew(w, name, cert)
+		return whyCopyExternal(w, name, cert)
 	}
 	why := ""
 	switch {
@@ -123,19 +124,21 @@ func outOfDate(
 	}
 }
 
-// clockMayBeFarBehind reports whether a new certificate could already have expired for members that serve with this
-// one. ClockSkew does not show that if the operator shares the API server's clock.
+// clockMayBeFarBehind reports whether the operator's clock may be so far behind that a certificate issued now would
+// already have expired for the members, which are ready with cert. ClockSkew does not show that if the operator shares
+// the API server's clock.
 func clockMayBeFarBehind(c *state.Cluster, cert state.Certificate) bool {
 	isReady := func(p state.Pod) bool { return p.Ready }
 	return !c.Now.Add(cert.Wanted.Lifetime).After(cert.RenewAt) && slices.ContainsFunc(c.Pods(), isReady)
 }
 
-// externalHasNew says why a certificate should be copied from its external Secret. One from a new CA must wait until
-// that CA is trusted everywhere, and the peer certificate until no member requires a different common name.
-func externalHasNew(w *planner.Planner, name state.CertificateName, cert state.Certificate) string {
+// whyCopyExternal says why a certificate should be copied again from the Secret of cert-manager or the user; empty if
+// it should not. A certificate from a new CA must wait until that CA is trusted everywhere, and the peer certificate
+// until no member requires a different common name.
+func whyCopyExternal(w *planner.Planner, name state.CertificateName, cert state.Certificate) string {
 	switch source := cert.External; {
 	case source.Problem != "":
-		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(fallbackText(w, cert)))
+		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(describePreviousCertificate(w, cert)))
 	case source.Fingerprint == cert.Fingerprint, !w.Cluster.CanIssue(name):
 	case name == state.PeerCertificate && mayRejectCommonName(w.Cluster, cert, source.CommonName):
 	default:
@@ -144,7 +147,7 @@ func externalHasNew(w *planner.Planner, name state.CertificateName, cert state.C
 	return ""
 }
 
-func fallbackText(w *planner.Planner, cert state.Certificate) string {
+func describePreviousCertificate(w *planner.Planner, cert state.Certificate) string {
 	end := cert.NotAfter.UTC().Format("2006-01-02 15:04")
 	switch {
 	case !cert.Exists:

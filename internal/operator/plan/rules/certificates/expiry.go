@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// expiryNotice is the longest time before an expiry at which it requires action.
+// expiryNotice is how long before a certificate expires the status asks for action, at the earliest.
 const expiryNotice = 30 * 24 * time.Hour
 
 // WatchExpiry reports certificates that the operator cannot renew: their source has no newer one, or the cluster

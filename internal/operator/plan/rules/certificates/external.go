@@ -14,8 +14,8 @@ import (
 
 // If the operator does not issue the certificates, they are copied from Secrets that cert-manager or the user owns.
 
-// externalCA is the CA that all external Secrets of the side share. It returns a problem if one is unusable or their
-// CAs differ.
+// externalCA returns the CA that all external Secrets of the side (peers or clients) share. It returns a problem if one
+// is unusable or their CAs differ.
 func externalCA(c *state.Cluster, side state.Side) (state.CA, string) {
 	var ca state.CA
 	for _, name := range state.CertificateNames() {
@@ -31,7 +31,8 @@ func externalCA(c *state.Cluster, side state.Side) (state.CA, string) {
 	return ca, ""
 }
 
-// secretWithOtherCA names an external certificate of the side that comes from another CA than one before it.
+// secretWithOtherCA names an external Secret whose CA differs from the CA in the first usable Secret of the side (peers
+// or clients); empty if all agree.
 func secretWithOtherCA(t *state.TLS, side state.Side) string {
 	first := ""
 	for _, name := range state.CertificateNames() {
@@ -47,14 +48,15 @@ func secretWithOtherCA(t *state.TLS, side state.Side) string {
 	return ""
 }
 
-// canIssueAll reports whether all certificates of the side can be renewed without a rotation.
+// canIssueAll reports whether all certificates of the side (peers or clients) can be renewed without a CA rotation.
 func canIssueAll(c *state.Cluster, side state.Side) bool {
 	return !slices.ContainsFunc(state.CertificateNames(), func(name state.CertificateName) bool {
 		return name.Side() == side && !c.CanIssue(name)
 	})
 }
 
-// reportMixedCAs reports external Secrets that disagree on the side's CA. Nothing waits if it was only renewed.
+// reportMixedCAs reports external Secrets that have different CAs for the side (peers or clients). If the CA was only
+// renewed with the same key, that is a note and blocks nothing.
 func reportMixedCAs(w *planner.Planner, side state.Side) {
 	c := w.Cluster
 	name, a := secretWithOtherCA(c.TLS, side), c.TLS.CA(side)
@@ -91,7 +93,8 @@ func reissueAdvice(c *state.Cluster, side state.Side) reasons.Action {
 	return do.With(strings.Join(slices.Compact(former), ", "))
 }
 
-// lostForGood reports whether there is no accepted certificate, and no way to get one back.
+// lostForGood reports whether the certificate is missing or unusable, and can be neither restored from memory nor
+// issued again.
 func lostForGood(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
 	reported := cert.External != nil && cert.External.Problem != "" // that problem is reported instead
 	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !reported

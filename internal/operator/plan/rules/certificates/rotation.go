@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// rotateCA creates the CA of a side, and rotates it in three phases, each of which waits for all members and clients:
-// they also trust the new CA; the new CA signs; they stop trusting the old CA. Invariant: no party ever presents a
-// certificate from a CA that another does not trust.
+// rotateCA creates the CA of a side (peers or clients), and rotates it in three phases, each of which waits for all
+// members and clients: they also trust the new CA; the new CA signs; they stop trusting the old CA. Invariant: no party
+// ever presents a certificate from a CA that another does not trust.
 func rotateCA(w *planner.Planner, side state.Side) {
 	c := w.Cluster
 	a := c.TLS.CA(side)
@@ -27,7 +27,7 @@ func rotateCA(w *planner.Planner, side state.Side) {
 	case a.Next != nil:
 		introduceNextCA(w, side, a)
 	case a.Previous != nil && !urgent:
-		dropPrevious(w, side, a)
+		dropPreviousCA(w, side, a)
 	case why != "" && !c.TLS.Managed && canIssueAll(c, side):
 		// Members still restart once, because the certificate that they have loaded will expire.
 		w.Ensure(steps.SetAuthority{Side: side, Change: steps.RenewCA, Why: "its source was renewed with the same key"})
@@ -44,7 +44,7 @@ func rotateCA(w *planner.Planner, side state.Side) {
 // rotation, action is required only during the grace period, because many clients reload by themselves.
 func reportRenewedCA(w *planner.Planner, a state.CAState) {
 	c := w.Cluster
-	cert, load := c.TLS.Certificates[state.ClientCertificate], clientsLoad(c)
+	cert, load := c.TLS.Certificates[state.ClientCertificate], clientSecretContentID(c)
 	switch left := a.Since.Add(certs.ClientGrace(c.Object)).Sub(c.Now); {
 	case cert.Bundle != a.Bundle, c.Object.Annotations[v1alpha1.AnnotationClientsLoaded] == load:
 	case len(usersBehind(c, a)) > 0 && c.Now.Before(a.Since.Add(time.Minute)):
@@ -55,22 +55,23 @@ func reportRenewedCA(w *planner.Planner, a state.CAState) {
 	}
 }
 
-// CheckRenewedCA keeps the deadline visible after that grace period.
+// CheckRenewedCA reports when clients lose access unless they reload a client CA that was renewed with the same key.
+// The note stays after the grace period in which reportRenewedCA asks for action.
 func CheckRenewedCA(c *state.Cluster, report planner.Reporter) {
 	if c.TLS == nil {
 		return
 	}
 	at, annotation := c.TLS.CA(state.ClientSide).ReloadBy, v1alpha1.AnnotationClientsLoaded
-	if c.Now.Before(at) && c.Object.Annotations[annotation] != clientsLoad(c) {
+	if c.Now.Before(at) && c.Object.Annotations[annotation] != clientSecretContentID(c) {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the client CA was renewed, and clients that have not "+
 			"reloaded it lose access at %s. The annotation %s=%s confirms that all have", at.UTC().Format(time.RFC3339),
-			annotation, clientsLoad(c))))
+			annotation, clientSecretContentID(c))))
 	}
 }
 
-// establishCA creates the first CA. If Pods trust a CA whose Secret was lost, or certificates from it are published, it
-// is rebuilt from those without its key, and a rotation follows. A second, unrelated CA would cut the members off from
-// each other and from their clients.
+// establishCA creates the first CA. If Pods trust a CA whose Secret was lost, or certificates from it are published,
+// the Secret is rebuilt from them without the CA's private key, and a rotation follows. A second, unrelated CA would
+// cut the members off from each other and from their clients.
 func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
 	c := w.Cluster
 	t, name := c.TLS, certs.CAName(c.Object.Name, side)
@@ -118,7 +119,7 @@ func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
 	case known > 0:
 		w.Ensure(steps.SetAuthority{Side: side, Change: change, Why: why})
 	case trusting == 0 && len(unreadablePods(c)) > 0:
-		// They may trust one; the rule about ownership waits for them.
+		// The unreadable Pods may already trust a CA. guards.Ownership waits for them.
 	case trusting == 0:
 		w.Ensure(steps.SetAuthority{Side: side, Change: steps.CreateCA, Why: why})
 	default:
@@ -128,10 +129,10 @@ func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
 	}
 }
 
-// introduceNextCA waits until every process, and every client, trusts the next CA; then it signs.
+// introduceNextCA waits until every process, and every client, trusts the next CA; then it makes that CA the signer.
 func introduceNextCA(w *planner.Planner, side state.Side, a state.CAState) {
 	if why := whyNextCannotSign(w.Cluster, side, *a.Next); why != "" {
-		// Nothing is signed by the next one yet, so another may take its place.
+		// Nothing is signed by the next CA yet, so a new CA may take its place.
 		w.Ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
 		return
 	}
@@ -150,9 +151,9 @@ func introduceNextCA(w *planner.Planner, side state.Side, a state.CAState) {
 		v1alpha1.ReasonRotatingCA, why)
 }
 
-// dropPrevious stops trusting the old CA once no certificate from it is presented and the new CA is trusted everywhere.
-// The latter already holds unless the old CA expired first.
-func dropPrevious(w *planner.Planner, side state.Side, a state.CAState) {
+// dropPreviousCA stops trusting the old CA once no certificate from it is presented, and the new CA is trusted
+// everywhere. The new CA is normally trusted by then, unless the old CA expired during the rotation.
+func dropPreviousCA(w *planner.Planner, side state.Side, a state.CAState) {
 	c := w.Cluster
 	waiting := issuedByOthers(c, side, a)
 	for _, m := range c.Members {
@@ -211,7 +212,7 @@ func clientsLoaded(w *planner.Planner, a state.CAState) bool {
 	if _, last := graceStart(c, a); last != "" {
 		delayed = " (counted from the late update of EtcdUser " + last + ")"
 	}
-	load, until := clientsLoad(c), clientsUntil(c, a)
+	load, until := clientSecretContentID(c), clientGraceEnd(c, a)
 	w.Signals.ClientsMustLoad, w.Signals.ClientsDeadline = load, until
 	w.WakeAfter(until.Sub(c.Now))
 	w.Report(reasons.Note(v1alpha1.ReasonRotatingCA,

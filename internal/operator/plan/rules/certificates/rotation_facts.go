@@ -28,8 +28,8 @@ func noPodTrustsCA(c *state.Cluster, side state.Side) bool {
 	return a.Recorded && known
 }
 
-// unreadablePods are those with the cluster's label or name that cannot be read, or belong to something else: they may
-// run members.
+// unreadablePods names the Pods with the cluster's label or name that cannot be read, or belong to something else. They
+// may run members.
 func unreadablePods(c *state.Cluster) []string {
 	var names []string
 	for _, o := range c.Leftovers.Foreign {
@@ -99,9 +99,9 @@ func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string 
 	}
 }
 
-// oldCAUnusable reports whether there is nothing to lose: certificates from the signer are no longer accepted, or the
-// cluster has no quorum and cannot regain it without a certificate that can no longer be issued. It is false while
-// members are serving over existing connections, which would be lost.
+// oldCAUnusable reports whether switching to the next CA at once can do no harm: certificates from the current CA are
+// no longer accepted, or the cluster has no quorum and cannot regain it without a certificate that can no longer be
+// issued. It is false while members are serving over existing connections, which would be lost.
 func oldCAUnusable(c *state.Cluster, side state.Side, a state.CAState) bool {
 	needed := []state.CertificateName{state.PeerCertificate}
 	if side == state.ClientSide {
@@ -127,7 +127,8 @@ func mayRejectCommonName(c *state.Cluster, published state.Certificate, commonNa
 	})
 }
 
-// otherRotationPending reports whether the other side's rotation is behind this one.
+// otherRotationPending reports whether the other CA (the client CA for the peer side, and vice versa) is being rotated
+// too, and is not ready to finish yet.
 func otherRotationPending(c *state.Cluster, side state.Side) bool {
 	other := state.PeerSide
 	if side == state.PeerSide {
@@ -143,25 +144,26 @@ func clientsDone(c *state.Cluster, a state.CAState) bool {
 	if caExpired(c, a.Signer) {
 		return true
 	}
-	vouched := c.Object.Annotations[v1alpha1.AnnotationClientsLoaded] == clientsLoad(c)
-	return len(usersBehind(c, a)) == 0 && (vouched || !c.Now.Before(clientsUntil(c, a)))
+	vouched := c.Object.Annotations[v1alpha1.AnnotationClientsLoaded] == clientSecretContentID(c)
+	return len(usersBehind(c, a)) == 0 && (vouched || !c.Now.Before(clientGraceEnd(c, a)))
 }
 
-// clientsLoad names what the client Secret holds.
-func clientsLoad(c *state.Cluster) string {
+// clientSecretContentID identifies the CA bundle and the issuer that are now in the client Secret. With this value in
+// an annotation, the user confirms that all clients have reloaded the Secret.
+func clientSecretContentID(c *state.Cluster) string {
 	cert := c.TLS.Certificates[state.ClientCertificate]
 	return certs.ClientsLoad(cert.Bundle, cert.Issuer)
 }
 
-// usersBehind names the EtcdUsers whose Secrets do not match the client Secret. If something is about to expire, the
-// rotation continues without them, because all other clients would lose access too.
+// usersBehind names the EtcdUsers whose Secrets do not match the client Secret. If the CA or a certificate is about to
+// expire, the rotation continues without them, because all other clients would lose access too.
 func usersBehind(c *state.Cluster, a state.CAState) []string {
-	if end := clientsEnd(c, a); !end.IsZero() && !c.Now.Before(end) {
+	if end := latestWaitForClients(c, a); !end.IsZero() && !c.Now.Before(end) {
 		return nil
 	}
 	var names []string
 	for _, u := range c.TLS.Users {
-		if u.Holds != clientsLoad(c) {
+		if u.Holds != clientSecretContentID(c) {
 			names = append(names, u.Name)
 		}
 	}
@@ -171,9 +173,9 @@ func usersBehind(c *state.Cluster, a state.CAState) []string {
 // publishLag is how long the operator's cache may take to show a CA that was just published.
 const publishLag = 5 * time.Second
 
-// graceStart is when the last client got the Secret that it must reload, and the EtcdUser that delayed this by a
-// minute or more, if any. A user that was created later has nothing to reload. Times in the future are ignored, because
-// a tenant may be able to write its status.
+// graceStart is when the last client got the Secret that it must reload, and the EtcdUser that delayed this by a minute
+// or more, if any. A user that was created later has nothing to reload. Times in the future are ignored, because the
+// owner of an EtcdUser may be able to write its status.
 func graceStart(c *state.Cluster, a state.CAState) (since time.Time, last string) {
 	published := a.Since
 	if at := c.TLS.Certificates[state.ClientCertificate].Since; at.After(published) {
@@ -191,19 +193,20 @@ func graceStart(c *state.Cluster, a state.CAState) (since time.Time, last string
 	return since, last
 }
 
-// clientsUntil is when the clients' grace period ends. It is cut short if something would expire first.
-func clientsUntil(c *state.Cluster, a state.CAState) time.Time {
+// clientGraceEnd is when the clients' grace period ends. The period is cut short if the CA or a certificate would
+// expire first.
+func clientGraceEnd(c *state.Cluster, a state.CAState) time.Time {
 	since, _ := graceStart(c, a)
 	until := since.Add(certs.ClientGrace(c.Object))
-	if end := clientsEnd(c, a); !end.IsZero() && end.Before(until) {
+	if end := latestWaitForClients(c, a); !end.IsZero() && end.Before(until) {
 		return end
 	}
 	return until
 }
 
-// clientsEnd is the latest time to wait for clients, because the signer or a certificate that cannot be renewed is
-// about to expire; zero if nothing is.
-func clientsEnd(c *state.Cluster, a state.CAState) (end time.Time) {
+// latestWaitForClients is the latest time to wait for clients, because the signer or a certificate that cannot be
+// renewed is about to expire; zero if nothing is.
+func latestWaitForClients(c *state.Cluster, a state.CAState) (end time.Time) {
 	sooner := func(at time.Time) {
 		if end.IsZero() || at.Before(end) {
 			end = at

@@ -51,7 +51,8 @@ func servesOldCertificate(c *state.Cluster) bool {
 	})
 }
 
-// othersReady reports whether Kubernetes finds all other members ready, which asks them without certificates.
+// othersReady reports whether the Pods of all other voters are ready. The kubelet's probe needs no certificate, so it
+// works while the operator is locked out.
 func othersReady(c *state.Cluster, m state.Member) bool {
 	return !slices.ContainsFunc(c.Members, func(other state.Member) bool {
 		return other.ID != m.ID && !other.Learner && (other.Pod == nil || !other.Pod.Ready || other.Pod.Terminating)

@@ -16,8 +16,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// ReportNoProgress is the rule behind all others: a cluster that is not as specified and has stopped making progress
-// needs an administrator, even when no known cause matches. It only reports. state.Cluster.Milestones defines progress.
+// ReportNoProgress is the fallback for all other rules: a cluster that is not as specified and has stopped making
+// progress needs an administrator, even when no known cause matches. It only reports. state.Cluster.Milestones defines
+// progress.
 func ReportNoProgress(w *planner.Planner) {
 	c := w.Cluster
 	what := unfinishedWork(w)
@@ -55,7 +56,7 @@ func unfinishedWork(w *planner.Planner) string {
 	}
 }
 
-// dueTime is when the lack of progress is reported. Once reported, only progress withdraws it.
+// dueTime is when the status starts to report the lack of progress. Once it does, only progress clears the report.
 func dueTime(w *planner.Planner) time.Time {
 	c := w.Cluster
 	inGrace := func(cause state.StallCause) bool { return !cause.Due }

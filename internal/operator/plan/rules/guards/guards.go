@@ -26,8 +26,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 )
 
-// Deleting leaves a cluster alone that is being deleted: owner references do the rest, with or without the operator. So
-// does the deletion of its namespace, in which nothing can be created anymore.
+// Deleting stops all other rules while the cluster is being deleted: owner references do the rest, with or without the
+// operator. It also stops them while the namespace is being deleted, because nothing can be created there anymore.
 func Deleting(w *planner.Planner) {
 	if w.Cluster.NamespaceDeleting {
 		w.Report(reasons.Wait(v1alpha1.ReasonDeleting, "the namespace is being deleted, along with the cluster and its data").
@@ -62,8 +62,8 @@ func Paused(w *planner.Planner) {
 	w.End()
 }
 
-// StrayVolumes keeps an ephemeral cluster away from the volumes of a predecessor of the same name: they were promised
-// to be kept, and an owner reference to this object would end that.
+// StrayVolumes stops an ephemeral cluster that finds the PVCs of an earlier cluster with the same name. Those PVCs were
+// promised to be kept, and an owner reference to this EtcdCluster would get them deleted with it.
 func StrayVolumes(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Ephemeral() {
@@ -100,7 +100,7 @@ func Ownership(w *planner.Planner) {
 	}
 	if len(damaged) > 0 {
 		w.Report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+state.Abbreviate(damaged)).
-			Do(reasons.CorrectWithoutDeleting.With(anotherLatch(w.Cluster))))
+			Do(reasons.CorrectWithoutDeleting.With(unreadableLatchAdvice(w.Cluster))))
 	}
 	if !w.Cluster.Formed() {
 		w.End()
@@ -108,8 +108,8 @@ func Ownership(w *planner.Planner) {
 }
 
 // InvalidSpec rejects what the schema cannot check. Running members keep running, and those that lose their Pods get
-// new ones. Nothing else is done to members while the error affects what they are created from, except for urgent
-// work, which uses the proven template.
+// new ones. Nothing else is done to members while the error affects what they are created from, except for urgent work,
+// which uses the last Pod template that worked.
 func InvalidSpec(w *planner.Planner) {
 	c := w.Cluster
 	faults, forbidden := member.Validate(c.Object, c.Version()), planner.Class(0)
@@ -178,7 +178,8 @@ func UnmanagedMember(w *planner.Planner) {
 		list = append(list, f.String())
 	}
 	if !c.Etcd.Listed && !c.Etcd.Serving {
-		// The subject lets a later observation know them, when no member answers any more.
+		// The problem's subject stores these members in the status, so that they are still known when no member answers
+		// anymore.
 		w.Report(reasons.Wait(v1alpha1.ReasonUnmanagedMember, "voters that were added by hand count toward the quorum, "+
 			"which etcd has lost: "+state.Abbreviate(list)).About(state.EncodeUnmanaged(c.Etcd.Unmanaged)).
 			Do(health.OutvotedAdvice(c)).Brief().Blocking(planner.Membership | planner.Cleanup))
@@ -208,8 +209,8 @@ func AuthRequired(w *planner.Planner) {
 		Blocking(planner.Membership | planner.Cleanup | planner.CARotation | planner.Leadership))
 }
 
-// NoMajority forbids every change of the membership while no majority is proven. Members that do not run are started
-// again by a later rule: with a majority of the volumes, raft loses nothing.
+// NoMajority forbids every change of the membership unless a majority of the voters is known to be healthy. Members
+// that do not run are started again by a later rule: with a majority of the volumes, raft loses nothing.
 func NoMajority(w *planner.Planner) {
 	c := w.Cluster
 	if c.Etcd.Serving && c.Etcd.Listed && health.ProjectQuorum(c, quorum.None, 0).Allowed {
@@ -220,7 +221,7 @@ func NoMajority(w *planner.Planner) {
 	case len(c.Members) == 0 && len(c.Leftovers.Foreign) > 0:
 		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "no member has a usable Pod or PVC").Blocking(planner.Everything)
 	case len(c.Members) == 0:
-		// The rule about lost data says how to start empty.
+		// recovery.HandleQuorumLoss says how to start empty.
 		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "no members or PVCs remain")
 	case starting != "":
 		p = reasons.Wait(starting, first)
@@ -239,7 +240,7 @@ func NoMajority(w *planner.Planner) {
 	w.Report(p.Blocking(planner.Membership | planner.Cleanup))
 }
 
-// volumeNames are the PVCs that carry the cluster's name and are not retired.
+// volumeNames returns the names of the cluster's PVCs, except those that are retired because their member was removed.
 func volumeNames(c *state.Cluster) []string {
 	var names []string
 	for _, m := range c.Members {
@@ -253,9 +254,10 @@ func volumeNames(c *state.Cluster) []string {
 	return names
 }
 
-// anotherLatch says what happens if an unreadable latch is deleted: it is recreated from what the volumes or Pods
-// record. Without them, an empty cluster would start.
-func anotherLatch(c *state.Cluster) reasons.Action {
+// unreadableLatchAdvice is the advice to delete the latch ConfigMap if it is unreadable, because it is then recreated
+// from what the PVCs or Pods record. There is no such advice during a restore or recovery, or without members, because
+// an empty cluster would start.
+func unreadableLatchAdvice(c *state.Cluster) reasons.Action {
 	name := metadata.LatchName(c.Object.Name)
 	unreadable := func(o state.ForeignObject) bool { return o.Kind == "ConfigMap" && o.Name == name && o.Problem != "" }
 	unfinished := func(r *state.Reseed) bool { return !r.Finished }

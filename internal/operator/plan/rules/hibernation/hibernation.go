@@ -20,9 +20,10 @@ import (
 )
 
 // StopMembers stops all members at the user's request: followers first, then the leader, which holds every acknowledged
-// write. Quorum is given up on purpose, so there is no projection. Invariant: each stopped member has its data on its
-// own volume, which is kept, so that it can restart as the same member; no membership change is in flight. Nothing is
-// repaired during hibernation, because the rules for quorum loss, replacement and missing Pods come later.
+// write. Quorum is given up on purpose, so the usual check that a majority remains is skipped. Invariant: each stopped
+// member has its data on its own volume, which is kept, so that it can restart as the same member; no membership change
+// is in flight. Nothing is repaired during hibernation, because the rules for quorum loss, replacement and missing Pods
+// come later.
 func StopMembers(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Hibernated() {
@@ -31,12 +32,12 @@ func StopMembers(w *planner.Planner) {
 	reportLocalVolumes(w)
 	switch {
 	case c.Etcd.Listed && c.Learner() != nil:
-		// The rule about learners promotes or removes it, and forbids all other changes meanwhile.
+		// scale.AdvanceLearner promotes or removes the learner, and forbids all other changes meanwhile.
 		w.Report(reasons.Wait(v1alpha1.ReasonHibernating,
 			"learner "+c.Learner().Name+" will be promoted or removed before the members stop").Of(c.Learner().Name))
 		return
 	case c.Etcd.Listed && len(c.Leftovers.Pods) > 0:
-		// Its end is waited for by the rule about removals.
+		// scale.FinishRemoval waits until the Pods of removed members are gone.
 	case !c.Etcd.Listed && health.MajorityReady(c):
 		w.Report(reasons.Wait(v1alpha1.ReasonHibernating, "the members will stop once the operator can read etcd's "+
 			"member list ("+state.Truncate(c.Etcd.Err, state.MaxQuoted)+")"))
@@ -47,8 +48,9 @@ func StopMembers(w *planner.Planner) {
 	w.End()
 }
 
-// reportLocalVolumes warns before the first node is empty, because an autoscaler deletes it within minutes. Nothing
-// shows whether one manages the nodes, and fixed nodes are safe, so this is only a notice.
+// reportLocalVolumes warns that hibernation endangers local volumes, because an autoscaler deletes an empty node within
+// minutes. The warning comes before the first member stops. Nothing shows whether an autoscaler manages the nodes, and
+// fixed nodes are safe, so this is only a notice.
 func reportLocalVolumes(w *planner.Planner) {
 	c := w.Cluster
 	atRisk := func(m state.Member) bool { return m.OnLocalVolume() && !health.LostWithNode(m) }
@@ -60,7 +62,7 @@ func reportLocalVolumes(w *planner.Planner) {
 // stopAll stops one member at a time, and waits for their Pods to terminate.
 func stopAll(w *planner.Planner) {
 	c := w.Cluster
-	running, ending, hint := toStop(w)
+	running, ending, hint := findPodsToStop(w)
 	if len(running) > 0 && (w.Step() != nil || w.Forbids(planner.Creation)) {
 		return // something else comes first, or a problem reported above blocks it
 	}
@@ -72,7 +74,7 @@ func stopAll(w *planner.Planner) {
 	w.PDB.Remove = true
 	switch {
 	case len(running) > 1 || (len(running) == 1 && len(ending) == 0):
-		m := slices.MinFunc(running, func(a, b state.Member) int { return stopsBefore(c, a, b) })
+		m := slices.MinFunc(running, func(a, b state.Member) int { return compareStopOrder(c, a, b) })
 		w.Propose(planner.Creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
 			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")
 	case len(ending) > 0:
@@ -83,7 +85,7 @@ func stopAll(w *planner.Planner) {
 	}
 }
 
-// mustRun reports whether the member must not be stopped now, and says why.
+// mustRun reports whether the member must not be stopped now, and if so, reports the reason as a problem.
 func mustRun(w *planner.Planner, m state.Member) bool {
 	p := stopProblem(w.Cluster, m)
 	if p != nil {
@@ -92,9 +94,9 @@ func mustRun(w *planner.Planner, m state.Member) bool {
 	return p != nil
 }
 
-// toStop returns the running members, the names of the terminating Pods, and the advice for a node that is down. While
-// etcd's member list is unavailable, the Pods include those of members whose removal was recorded.
-func toStop(w *planner.Planner) (running []state.Member, ending []string, hint reasons.Action) {
+// findPodsToStop returns the running members, the names of the terminating Pods, and the advice for a node that is
+// down. While etcd's member list is unavailable, the Pods include those of members whose removal was recorded.
+func findPodsToStop(w *planner.Planner) (running []state.Member, ending []string, hint reasons.Action) {
 	c := w.Cluster
 	for _, m := range c.Members {
 		switch {
@@ -107,7 +109,7 @@ func toStop(w *planner.Planner) (running []state.Member, ending []string, hint r
 		}
 	}
 	for _, p := range c.Leftovers.Pods {
-		// No PVC that could ever be started names its member: it was retired, or belongs to a failed bootstrap.
+		// This Pod's member can never start again: it was removed, or belongs to a failed bootstrap.
 		if !p.Terminating {
 			w.Propose(planner.Creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "the cluster is hibernated"},
 				v1alpha1.ReasonHibernating, "its member was removed")
@@ -117,9 +119,9 @@ func toStop(w *planner.Planner) (running []state.Member, ending []string, hint r
 	return running, ending, hint
 }
 
-// stopsBefore orders the members: the leader last or, once there is none anymore, the one that applied most; else from
-// the highest slot down.
-func stopsBefore(c *state.Cluster, a, b state.Member) int {
+// compareStopOrder compares members by the order in which they stop. The leader stops last or, once there is no leader,
+// the member that has applied the most entries. The others stop from the highest ordinal down.
+func compareStopOrder(c *state.Cluster, a, b state.Member) int {
 	if c.Etcd.Leader == 0 {
 		return cmp.Or(cmp.Compare(a.Probe.Applied, b.Probe.Applied), drift.CompareLeaderLast(c, a, b))
 	}
@@ -127,7 +129,7 @@ func stopsBefore(c *state.Cluster, a, b state.Member) int {
 }
 
 // stopProblem says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
-// it is not yet recorded that it must never start empty. It is nil if nothing blocks it.
+// the member is not yet marked so that it never starts without its data. The result is nil if the Pod may be stopped.
 func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
 	because := func(why string, do reasons.Action) *reasons.Problem {
 		return new(reasons.Wait(v1alpha1.ReasonHibernating, m.Name+" cannot be stopped because "+why).Do(do))
@@ -148,8 +150,8 @@ func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
 	}
 }
 
-// wakeAdvice is the advice for a member that must not be stopped. It is only replaced while the cluster is awake, and
-// not always automatically.
+// wakeAdvice is the advice for a member that must not be stopped. The member is only replaced while the cluster is
+// awake, and not always automatically.
 func wakeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	switch why := health.WhyEndangered(c, m); {
 	case why == "" && m.Volume == nil: // it is there, but cannot be read

@@ -57,14 +57,15 @@ func MoveFromStopping(w *planner.Planner) {
 		!health.ProjectQuorum(c, quorum.None, 0).Allowed {
 		return
 	}
-	if to := leadership.Successor(c, *leader, true); to != nil && !cutOff(w, *to) {
+	if to := leadership.Successor(c, *leader, true); to != nil && !lacksFollowerLink(w, *to) {
 		w.Propose(planner.Leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
 			v1alpha1.ReasonMovingLeader, leader.Name+" is stopping")
 	}
 }
 
-// MoveToPreferred transfers leadership to the preferred member, or says why that must wait. It comes last to see what
-// the other rules are about to stop, but goes before their step if that can wait. So no stalled change holds it.
+// MoveToPreferred transfers leadership to the preferred member, or says why that must wait. The rule comes late, to see
+// which members the other rules are about to stop. It replaces their step if that step can wait, so a stalled rollout
+// does not hold up the transfer.
 func MoveToPreferred(w *planner.Planner) {
 	c := w.Cluster
 	name := c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
@@ -101,8 +102,8 @@ func stepCanWait(w *planner.Planner) bool {
 	}, w.Activity()))
 }
 
-// whyLeaderStays names the work that a requested transfer waits behind; empty if there is none. That is work that
-// chooses the leader itself, and so would undo the transfer.
+// whyLeaderStays says what must finish before a requested leadership transfer; empty if nothing must. Such work chooses
+// the leader itself, and so would undo the transfer.
 func whyLeaderStays(w *planner.Planner, leader state.Member) string {
 	busy := func(reason string) bool { return w.Activity() == reason || w.WaitsFor(reason) }
 	switch {
@@ -122,7 +123,8 @@ func whyLeaderStays(w *planner.Planner, leader state.Member) string {
 	}
 }
 
-// linkedForNewLeader reports whether every follower could follow another one. If not, it says what is missing.
+// linkedForNewLeader reports whether the followers are connected to each other, so that any of them could lead. If not,
+// it reports the missing connection as a note.
 func linkedForNewLeader(w *planner.Planner) bool {
 	missing := procedures.AwaitLinks(w, w.Cluster.Etcd.Leader, v1alpha1.ReasonMovingLeader)
 	if missing != "" {
@@ -157,8 +159,9 @@ func stopsEvenAsLeader(c *state.Cluster, m state.Member) bool {
 	return (next.ID == m.ID && !stalled) || trust.RejectsJoiners(c, m)
 }
 
-// cutOff reports whether a follower is known to lack a link to another one. It is for a transfer that cannot wait.
-func cutOff(w *planner.Planner, m state.Member) bool {
+// lacksFollowerLink reports whether the follower is known to have lost its connection to another follower. Unlike
+// linkedForNewLeader, it does not wait for connections in an unknown state, so it suits a transfer that cannot wait.
+func lacksFollowerLink(w *planner.Planner, m state.Member) bool {
 	links := leadership.FollowerLinks(w.Cluster, w.Cluster.Etcd.Leader)
 	w.Signals.Needs.Links = w.Signals.Needs.Links || (len(links) > 0 && !w.Cluster.Etcd.LinksRead)
 	for _, l := range links {

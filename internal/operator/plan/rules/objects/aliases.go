@@ -12,15 +12,18 @@ import (
 )
 
 const (
-	// aliasPoll is how often an alias that belongs to someone else is checked. No event reports its deletion or its other
-	// endpoints, and clients cannot resolve the name of a deleted one until the operator has created its own Service.
+	// aliasPoll is how often to check an alias (an extra Service name for the cluster) whose Service belongs to someone
+	// else. No event reports its deletion or its other endpoints, and clients cannot resolve the name of a deleted Service
+	// until the operator has created its own Service.
 	aliasPoll = 5 * time.Second
-	// switchPoll applies instead while a takeover's clients wait for the source's endpoints to disappear.
+	// switchPoll replaces aliasPoll at the end of a takeover, while clients wait for the old etcd's endpoints to
+	// disappear.
 	switchPoll = 250 * time.Millisecond
 )
 
-// ApplyAliasEndpoints keeps the EndpointSlices that lead aliases to the members. Like the endpoints of any Service,
-// they follow the members whatever else the cluster waits for. A paused cluster neither gains nor loses one.
+// ApplyAliasEndpoints keeps the EndpointSlices that route aliases (extra Service names for the cluster) to the members.
+// Like the endpoints of any Service, they follow the members whatever else the cluster waits for. A paused cluster
+// neither gains nor loses an EndpointSlice.
 func ApplyAliasEndpoints(w *planner.Planner) {
 	c := w.Cluster
 	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
@@ -63,7 +66,7 @@ func needsSlice(c *state.Cluster, a state.Alias) bool {
 	}
 }
 
-// routedAlias is the alias as its EndpointSlice has it.
+// routedAlias returns the alias as it is published in its EndpointSlice, which may be without its Pod names.
 func routedAlias(a state.Alias) state.Alias {
 	// Invariant: no Pod name leads to a member while something that removes unknown members uses these names.
 	if a.Manager.Kind != "" {

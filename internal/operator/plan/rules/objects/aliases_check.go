@@ -10,7 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckForeignAliases reports the names that do not lead to the members, or not only to them.
+// CheckForeignAliases reports the aliases (extra Service names for the cluster) that do not lead to the members, or not
+// only to them.
 func CheckForeignAliases(c *state.Cluster, report planner.Reporter) {
 	if !c.Formed() || c.Hibernated() || c.RollingBack() {
 		return

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// FinishDrains gives members their clients back when their removal is no longer due, or when a rule, such as paused,
-// has ended the evaluation before the rules that normally do. It stops and starts nothing, and applies no edit of the
-// spec.
+// FinishDrains puts members back into the Services when their removal is no longer due, or when a rule, such as
+// guards.Paused, has ended the evaluation before the rules that normally do that. It stops and starts nothing, and
+// applies no edit of the spec.
 //
 // Invariant: a healthy member does not stay out of the Services because of a step that no longer continues.
 func FinishDrains(w *planner.Planner) {
@@ -35,7 +35,8 @@ func FinishDrains(w *planner.Planner) {
 	}
 }
 
-// reopenServices ends the avoidance of the members that are neither slow nor being defragmented. It begins none.
+// reopenServices lets the Services select members again that were left out, unless they are still slow or being
+// defragmented. It leaves no additional member out.
 func reopenServices(w *planner.Planner) {
 	var avoid []int
 	for _, m := range w.Cluster.Members {

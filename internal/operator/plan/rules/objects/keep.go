@@ -19,7 +19,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// ApplyServicesAndRecords adds the ensures: Services, ownership, the records of placement, and the seals.
+// ApplyServicesAndRecords keeps the Services, the NetworkPolicy, labels and owner references up to date, and records on
+// each PVC where its member runs. It also seals each member that has started, so that the member never starts without
+// its data. No other rule can forbid these steps.
 func ApplyServicesAndRecords(w *planner.Planner) {
 	c := w.Cluster
 	http := c.HTTPPorts(metadata.HTTPPort(c.Object))
@@ -33,7 +35,7 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 	applyOwners(w)
 	procedures.ReleaseData(w)
 	for _, m := range c.Members {
-		if m.Volume != nil && m.Pod != nil && placementDiffers(m) {
+		if m.Volume != nil && m.Pod != nil && placementRecordOutdated(m) {
 			w.Ensure(steps.RecordPlacement{
 				Volume: m.Volume.Name, PersistentVolume: m.Volume.PersistentVolume, Node: m.Pod.Node,
 			})
@@ -66,8 +68,8 @@ func noMemberRelocates(c *state.Cluster) bool {
 	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
 }
 
-// serviceSlots are the slots that clients reach by an individual name, which are the voters' slots, and the slot of a
-// single member during its relocation.
+// serviceSlots returns the ordinals that get a Service of their own: those of the voters, and 0 while a single member
+// is being relocated.
 func serviceSlots(c *state.Cluster) []int {
 	if !c.Formed() {
 		return nil
@@ -83,7 +85,8 @@ func serviceSlots(c *state.Cluster) []int {
 	return slices.Compact(slots)
 }
 
-// ownAliases are the aliases for which no one else has created a Service, once clients may connect.
+// ownAliases returns the aliases (extra Service names) whose Service the operator creates, because no one else has.
+// Until the cluster has formed, that is at most the name with which a takeover tests DNS.
 func ownAliases(c *state.Cluster) []state.Alias {
 	own := aliases.DNSProbe(c)
 	for _, a := range c.Aliases {
@@ -94,13 +97,14 @@ func ownAliases(c *state.Cluster) []state.Alias {
 	return own
 }
 
-// mayBeSealed reports whether the member is proven to run with its data: etcd lists its client URLs and it answers as
-// itself. A member that never ran must not be sealed: it would never start.
+// mayBeSealed reports whether the member may be marked so that it never starts without its data (sealed). That needs
+// proof that it runs with its data: etcd lists its client URLs, and it answers with its own ID. A member that never ran
+// must not be sealed, because it could then never start.
 func mayBeSealed(c *state.Cluster, m state.Member) bool {
 	return m.Listed && m.Started && m.Pod != nil && !m.Pod.Terminating && c.Answers(m)
 }
 
-func placementDiffers(m state.Member) bool {
+func placementRecordOutdated(m state.Member) bool {
 	v := m.Volume
 	if m.Pod.Node == "" || v.PersistentVolume == "" || v.Rebound() {
 		return false

@@ -6,7 +6,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// ApplyPDB keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
+// ApplyPDB makes the PodDisruptionBudget protect a majority of the voters, and more of them while the operator itself
+// stops or promotes a member.
 func ApplyPDB(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Object.DeletionTimestamp.IsZero() || c.Latch == nil || w.Frozen() {

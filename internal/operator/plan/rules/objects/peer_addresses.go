@@ -15,16 +15,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// Unless the spec asks for them, peer addresses leave so many Services free in every quota. The figures are absolute,
-// because what the next installation needs does not depend on the quota. They are further apart than any cluster has
-// addresses, so that those do not come and go.
+// Each stable peer address is a Service. Unless the spec asks for them, they are only created if freeToBegin Services
+// stay free in every ResourceQuota, and only kept while freeToStay do. The figures are absolute, because what the next
+// installation needs does not depend on the quota. The gap between them exceeds any cluster's number of addresses, so
+// that the addresses are not created and deleted in turn.
 const (
 	freeToBegin = 50
 	freeToStay  = 25
 )
 
-// ApplyPeerAddresses gives the peer names an address that outlasts the Pods. As an ensure, it comes before the step
-// that adds or starts a member, and so before a peer asks for the name.
+// ApplyPeerAddresses gives each member's peer DNS name a Service, whose address outlasts the Pods. The Services are
+// applied before the step that adds or starts a member, and so before a peer looks up the name.
 func ApplyPeerAddresses(w *planner.Planner) {
 	c := w.Cluster
 	if !w.HasEnsure(steps.ApplyServices{}) {
@@ -37,15 +38,16 @@ func ApplyPeerAddresses(w *planner.Planner) {
 	w.Ensure(steps.ApplyPeerAddresses{Slots: slots, HTTPPorts: c.HTTPPorts(metadata.HTTPPort(c.Object))})
 }
 
-// CheckPeerAddresses says why a cluster that should have them does not.
+// CheckPeerAddresses says why a cluster that should have stable peer addresses has none.
 func CheckPeerAddresses(c *state.Cluster, report planner.Reporter) {
 	if why := whyNoPeerAddresses(c, peerSlots(c)); why != "" {
 		report(reasons.NoPeerAddresses.With(why))
 	}
 }
 
-// peerSlots are the slots that have or will have a member, and the one that a relocation would use. A single member
-// gets none, not even while it is relocated: DNS would keep their addresses when they are deleted a moment later.
+// peerSlots returns the ordinals that get a stable peer address: those that have or will have a member, and the one
+// that a relocation would use. A single member gets none, not even while it is relocated: DNS would keep their
+// addresses when they are deleted a moment later.
 func peerSlots(c *state.Cluster) []int {
 	off := ptr.Deref(c.Object.Spec.PeerAddresses, c.DefaultPeerAddresses) == v1alpha1.PeerAddressesPodsOnly
 	if off || (c.Replicas() == 1 && (len(c.Members) <= 1 || len(c.PeerAddresses) == 0)) {
@@ -63,7 +65,8 @@ func peerSlots(c *state.Cluster) []int {
 	return slots
 }
 
-// whyNoPeerAddresses says what these Services would take from something that is required; empty if nothing.
+// whyNoPeerAddresses says why the Services for stable peer addresses are not created, such as a name conflict or a
+// tight ResourceQuota; empty if nothing is in the way.
 func whyNoPeerAddresses(c *state.Cluster, slots []int) string {
 	for _, slot := range slots {
 		if name := metadata.PeerAddressName(c.Object.Name, slot); slices.Contains(certs.Aliases(c.Object), name) {
@@ -83,7 +86,8 @@ func whyNoPeerAddresses(c *state.Cluster, slots []int) string {
 	return ""
 }
 
-// findTightQuota names a quota in which the addresses of these slots would leave too little; empty if there is none.
+// findTightQuota names a ResourceQuota in which the peer Services for these ordinals would leave too few Services free;
+// empty if there is none.
 func findTightQuota(c *state.Cluster, slots []int) string {
 	needed := int64(freeToBegin)
 	if len(c.PeerAddresses) > 0 {

@@ -15,8 +15,9 @@ import (
 // labelPoll is how soon Pod labels that could not be set are tried again.
 const labelPoll = time.Second
 
-// steerClients labels the Pods, and returns the slots that the Services can now leave out. A selector cannot exclude a
-// Pod, so it is the other Pods that get the label. The next Pod of an avoided member is then left out from its start.
+// steerClients keeps clients away from members that are slow, being defragmented or about to be removed. It labels the
+// Pods, and returns the ordinals that the Services can now leave out. A selector cannot exclude a Pod, so it is the
+// other Pods that get the label. The next Pod of an avoided member is then left out from its start.
 //
 // Invariant: no Service selects by the label before a majority of the voters is seen to have it, nor while it would
 // leave out all the others that are ready.
@@ -49,10 +50,11 @@ func steerClients(w *planner.Planner) []int {
 	return slots
 }
 
-// sharesDrain reports whether the voter is the next to be removed after one that is being stopped. It leaves the
-// Services at the same time, so that the other's clients do not move to it, and it needs no drain of its own.
+// sharesDrain reports whether the voter is the next that a scale-down removes, after a voter that is being stopped now.
+// Both leave the Services at the same time, so that clients do not move from one to the other, and need to move only
+// once.
 //
-// Invariant: it keeps its vote and its place in the PDB, and returns as soon as a voter that stays is unhealthy.
+// Invariant: the voter keeps its vote and its place in the PDB, and returns as soon as a voter that stays is unhealthy.
 func sharesDrain(c *state.Cluster, m state.Member) bool {
 	draining := func(other state.Member) bool { return traffic.StillDraining(c, other) }
 	if !c.Etcd.Listed || (!m.Avoided && !slices.ContainsFunc(c.Members, draining)) {
@@ -63,8 +65,8 @@ func sharesDrain(c *state.Cluster, m state.Member) bool {
 		!slices.ContainsFunc(running, func(v state.Member) bool { return v.Health != state.Healthy })
 }
 
-// clientsLabel is the label that the member's Pod should have. It is never removed, because a Service may still select
-// by it.
+// clientsLabel returns the value of the Pod label that says whether the Services may send clients to the member. The
+// label is never removed, because a Service may still select by it.
 func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
 	switch avoided := traffic.Includes(avoid, m); {
 	case avoided && neverHadClients(m):
@@ -78,13 +80,14 @@ func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.
 	}
 }
 
-// neverHadClients reports whether no Service has led to the member's process, and a steered one will not.
+// neverHadClients reports whether no Service has sent clients to the member's current process, and a Service that
+// selects by the clients label will not either.
 func neverHadClients(m state.Member) bool {
 	return m.Pod.Clients == "" && (m.Avoided || (!m.Pod.Ready && !m.Pod.WasReady))
 }
 
-// keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented
-// or is the next to leave.
+// keptFromClients returns the voters that the Services should leave out: the slow ones and, within the limit of
+// traffic.MaxAvoided, a voter that is being defragmented or is the next to be removed.
 func keptFromClients(c *state.Cluster) []state.Member {
 	avoid := traffic.SlowVotersToAvoid(c)
 	for _, m := range c.Members {
@@ -117,7 +120,8 @@ func labelRole(w *planner.Planner, m state.Member) {
 	}
 }
 
-// terminatingSlots are the slots of those members.
+// terminatingSlots returns the ordinals of the voters whose deleted Pods stay in the shared Services as terminating
+// endpoints; see staysAsTerminating.
 func terminatingSlots(c *state.Cluster) (slots []int) {
 	for _, m := range c.Voters() {
 		if staysAsTerminating(c, m) {
@@ -130,7 +134,8 @@ func terminatingSlots(c *state.Cluster) (slots []int) {
 // staysAsTerminating reports whether the Services that the member shares with others keep its deleted Pod as a
 // terminating endpoint. Some proxies, such as Cilium's, reset the connections to an endpoint that is no longer listed.
 //
-// Invariant: those Services have another ready Pod, so they do not fall back to this one. Its own Service never has.
+// Invariant: those Services have another ready Pod, so they do not fall back to the terminating one. The member's own
+// Service never has another Pod.
 func staysAsTerminating(c *state.Cluster, m state.Member) bool {
 	return traffic.AboutToStop(c, m) && m.Pod.Terminating && traffic.OthersTakeClients(c, m)
 }

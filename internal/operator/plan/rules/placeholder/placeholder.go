@@ -1,4 +1,5 @@
-// Package placeholder keeps the Pods that ask for a node before a member is given up or stopped.
+// Package placeholder manages placeholder Pods. A placeholder runs no etcd. It makes an autoscaler add a node, and
+// reserves that node, before a member is replaced or has to move.
 package placeholder
 
 import (
@@ -18,16 +19,17 @@ import (
 // retryInterval is how soon a placeholder that was refused is tried again. No event signals a changed quota or policy.
 const retryInterval = 15 * time.Second
 
-// Reconcile creates the placeholders that are needed now, renews those that are outdated, and deletes all others.
+// Reconcile manages the placeholder Pods that reserve a node for a member. It creates those that are needed now,
+// recreates those that are outdated, and deletes all others.
 //
 // Invariant: no placeholder exists while a voter restarts, because it could take that voter's node or quota.
 func Reconcile(w *planner.Planner) {
 	c := w.Cluster
 	var wanted []choices
 	if !w.HasEnded() && c.Etcd.Listed && !c.Hibernated() && !isVoterRestarting(w) {
-		wanted = forReplacements(w)
+		wanted = requestsForReplacements(w)
 		if len(wanted) == 0 { // a member has only one placeholder, and no rollout continues before the repair
-			wanted = forSeparation(c)
+			wanted = requestsForSeparation(c)
 		}
 	}
 	for _, p := range c.Placeholders {
@@ -37,11 +39,12 @@ func Reconcile(w *planner.Planner) {
 		}
 	}
 	for _, list := range wanted {
-		keep(w, list)
+		ensurePlaceholder(w, list)
 	}
 }
 
-// choices are the requests for one member's placeholder, each with a template that the member could get.
+// choices lists the alternatives for one member's placeholder Pod: one request for each Pod template that the member
+// could get.
 type choices []state.PlaceholderRequest
 
 // isVoterRestarting reports whether a voter that is not lost has no Pod on a node, or is about to lose it.
@@ -53,7 +56,7 @@ func isVoterRestarting(w *planner.Planner) bool {
 	})
 }
 
-func forReplacements(w *planner.Planner) (wanted []choices) {
+func requestsForReplacements(w *planner.Planner) (wanted []choices) {
 	c := w.Cluster
 	var leaving []state.Member
 	for _, m := range c.Voters() {
@@ -66,7 +69,8 @@ func forReplacements(w *planner.Planner) (wanted []choices) {
 		}
 	}
 	for _, m := range leaving {
-		// Invariant: it evicts applications only when the new member would, and that follows at once.
+		// Invariant: a placeholder preempts applications only when the new member would too, and the replacement follows at
+		// once.
 		preempts := health.AwaitsOnlyProof(c, m) && c.ReplacementDryRun.Passes()
 		spec := state.PlaceholderRequest{Member: m.Name, Leaving: state.Names(leaving), Preempts: preempts}
 		spec.HasRoom = len(leaving) == 1 && member.HasRoomWithoutPreemption(c, state.Replacement)
@@ -82,12 +86,12 @@ func forReplacements(w *planner.Planner) (wanted []choices) {
 	return wanted
 }
 
-func forSeparation(c *state.Cluster) (wanted []choices) {
+func requestsForSeparation(c *state.Cluster) (wanted []choices) {
 	if !templates.AsksForNodes(c) || templates.AttemptingVoter(c) != nil {
 		return nil
 	}
 	moving := c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.PV.MustMove() })
-	// Invariant: they evict applications only when the rollout would, because existing nodes fit all voters.
+	// Invariant: the placeholders preempt applications only when the rollout would, because existing nodes fit all voters.
 	preempts := !slices.ContainsFunc(moving, func(m state.Member) bool { return templates.NeedsNewNode(c, m) })
 	for _, m := range moving {
 		wanted = append(wanted, choices{{
@@ -97,9 +101,9 @@ func forSeparation(c *state.Cluster) (wanted []choices) {
 	return wanted
 }
 
-// keep gives the member a placeholder. If one template is refused or gets no node, the other has its turn, as it would
-// for the new member.
-func keep(w *planner.Planner, list choices) {
+// ensurePlaceholder creates or recreates one member's placeholder Pod. If one template is refused or gets no node, the
+// other is tried, as it would be for the new member.
+func ensurePlaceholder(w *planner.Planner, list choices) {
 	c := w.Cluster
 	p := c.PlaceholderOf(list[0].Member)
 	if p == nil {
@@ -120,7 +124,7 @@ func keep(w *planner.Planner, list choices) {
 	next := list[(current+1)%len(list)]
 	switch age := c.Now.Sub(p.Created); {
 	case p.Terminating, current >= 0 && c.HoldsRoom(p):
-	// With the members' tolerations, the scheduler may put each new one on the same node that is down or cordoned.
+	// With the members' tolerations, the scheduler may put each new placeholder on the same node that is down or cordoned.
 	case (p.Finished || p.Node != "") && age.Abs() < nodes.AdmissionPause:
 		w.WakeAfter(nodes.AdmissionPause - age)
 	case current < 0, p.Node != "", age >= nodes.ArrivalTime && hashOf(next) != p.Hash:

@@ -9,8 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckDoNotDisrupt warns while Karpenter spares a majority on nodes that it is removing. When their grace period is
-// over, it deletes the Pods without regard for the PodDisruptionBudget. A single member is relocated instead.
+// CheckDoNotDisrupt warns while so many voters have Karpenter's do-not-disrupt annotation, on nodes that Karpenter is
+// removing, that the rest are no majority. When the nodes' grace period is over, Karpenter deletes the Pods without
+// regard for the PodDisruptionBudget. A single member is relocated instead.
 func CheckDoNotDisrupt(c *state.Cluster, report planner.Reporter) {
 	spared := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		return m.Pod == nil || !m.Pod.DoNotDisrupt || !c.Nodes[m.Pod.Node].Disrupted

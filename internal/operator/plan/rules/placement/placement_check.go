@@ -13,8 +13,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckCrowdedByDrain warns about a majority on one node that a restart would end. A drain leaves that behind if
-// volumes can move, and Kubernetes never moves a Pod back. It is reported during other work too, which may be stalled.
+// CheckCrowdedByDrain warns when one node runs a majority of the voters, and restarting a member would spread them
+// again. A node drain leaves the members like that if their volumes can move, and Kubernetes never moves a Pod back.
+// The warning appears during other work too, which may be stalled.
 func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
 	movable := c.MembersWith(func(m state.Member) bool {
 		return slices.Contains(c.Movable, m.Name) && health.WhyEndangered(c, m) == ""
@@ -28,9 +29,9 @@ func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
 		Do(reasons.RestartToSpread.With(c.Spare, m.Name, c.Object.Namespace, m.Name)))
 }
 
-// CheckSpread reports any other node or zone that holds a majority of the voters. The user decides what to do: a
-// relocation copies all data, and only the scheduler knows where the new member would run. While the operator is busy,
-// only status.quorum shows it.
+// CheckSpread reports a node or zone that holds a majority of the voters, if a restart would not fix that (see
+// CheckCrowdedByDrain). The user decides what to do: a relocation copies all data, and only the scheduler knows where
+// the new member would run. While the operator is busy, only status.quorum shows it.
 func CheckSpread(c *state.Cluster, report planner.Reporter) {
 	node, zone := c.CrowdedNode(), c.CrowdedZone()
 	if (node == "" && zone == "") || len(c.Movable) > 0 || !c.AllVotersHealthy() {
@@ -58,8 +59,8 @@ func CheckSpread(c *state.Cluster, report planner.Reporter) {
 		state.JoinNames(together)+" share "+place+", so its failure would break quorum").Suggest(do))
 }
 
-// canMoveToNewNodes reports whether requiring separate nodes works on the running cluster. A local volume would hold
-// that rollout.
+// canMoveToNewNodes reports whether requiring separate nodes works on the running cluster. A local volume would block
+// the rollout of that requirement.
 func canMoveToNewNodes(c *state.Cluster) bool {
 	return !slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || !m.Volume.PV.IsZonal() })
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckHeldPriorityClass names the members that do not get the spec's PriorityClass for lack of room, or whose
-// placeholders do not.
+// CheckHeldPriorityClass reports the members whose Pod, or whose placeholder Pod, does not get the spec's PriorityClass
+// because no node has room for it without preemption.
 func CheckHeldPriorityClass(c *state.Cluster, report planner.Reporter) {
 	if c.RoomWithoutPreemption == nil {
 		return

@@ -49,7 +49,8 @@ func describeGivenUp(c *state.Cluster) string {
 	}
 }
 
-// placeOf names a source after the recovery, when the name of its member refers to a new one.
+// placeOf names a data source in messages after the recovery. A volume is named by its PVC, because the member's name
+// now refers to a new member.
 func placeOf(s state.DataSource) string {
 	if s.Volume != nil {
 		return "PVC " + s.Volume.Volume
@@ -57,8 +58,9 @@ func placeOf(s state.DataSource) string {
 	return podresult.LineageName(s.Lineage, s.Name)
 }
 
-// CheckKeptReboundVolumes names the rebound volumes of replaced members. The operator did not put the data there, so it
-// never deletes them. The check is silent while such a volume may hold writes that a recovery gave up.
+// CheckKeptReboundVolumes names the PVCs of replaced members that were bound to another PersistentVolume than the
+// recorded one (rebound), as after a restore by a backup tool. The operator did not put the data there, so it never
+// deletes them. The check is silent while such a volume may hold writes that a recovery gave up.
 func CheckKeptReboundVolumes(c *state.Cluster, report planner.Reporter) {
 	var kept []string
 	for _, v := range c.Leftovers.Volumes {

@@ -12,7 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 )
 
-// whyNoSourceProposed says what is wrong with the best source that is not empty.
+// whyNoSourceProposed says why the recovery plan proposes no data source: what is wrong with the best source that is
+// not empty.
 func whyNoSourceProposed(loss state.QuorumLoss) string {
 	s := loss.Sources[slices.IndexFunc(loss.Sources, func(s state.DataSource) bool {
 		return s.State != v1alpha1.SourceEmpty
@@ -31,7 +32,7 @@ func whyNoSourceProposed(loss state.QuorumLoss) string {
 // maxName is the length of the longest name that the CRD allows.
 const maxName = 45
 
-func chooseAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
+func chooseSourceAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
 	if c.Ephemeral() && len(c.ArchiveSources) > 0 {
 		const suffix = "-restored"
 		name := c.Object.Name[:min(len(c.Object.Name), maxName-len(suffix))] + suffix
@@ -69,7 +70,7 @@ func retainedNotice(c *state.Cluster) string {
 	return "no member starts, because an earlier cluster may have left data in PVC " + state.Abbreviate(names)
 }
 
-// planSummary continues "the plan to".
+// planSummary describes the recovery plan in words that follow "the plan to", such as "recover from demo-1".
 func planSummary(loss state.QuorumLoss) string {
 	switch s := loss.ChosenSource(); {
 	case s == nil:

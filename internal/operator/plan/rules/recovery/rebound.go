@@ -13,8 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// HandleReboundVolumes reports voters on rebound volumes until another rule replaces them or shows the recovery plan.
-// If a tool restored their Pods too, it stops them after consent, so that their logs can be compared.
+// HandleReboundVolumes reports voters whose PVC is bound to another PersistentVolume than the recorded one (rebound),
+// so that their data may be an older copy. It does so until another rule replaces them or shows the recovery plan. If a
+// backup tool restored their Pods too, it stops them once spec.recovery approves that, so that their logs can be
+// compared.
 func HandleReboundVolumes(w *planner.Planner) {
 	c := w.Cluster
 	rebound := health.ReboundVoters(c)
@@ -30,7 +32,7 @@ func HandleReboundVolumes(w *planner.Planner) {
 			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, notice).
 				Then("It will be replaced once the other members have a quorum"))
 		}
-	case agreedTo(c, quorumloss.UninspectedLoss(c)) && !restores.Pending(c) && !asksAgain(c):
+	case agreedTo(c, quorumloss.UninspectedLoss(c)) && !restores.Pending(c) && !needsNewApproval(c):
 		w.Report(reasons.Wait(v1alpha1.ReasonRecovering,
 			"spec.recovery approves continuing from the newest log, so the members are being stopped to inspect their volumes").
 			Blocking(planner.Membership | planner.Cleanup | planner.CARotation | planner.Leadership))
@@ -45,8 +47,8 @@ func HandleReboundVolumes(w *planner.Planner) {
 	}
 }
 
-// stopRebound deletes the Pods on rebound volumes, which are never created again. Invariant: the user agreed to a
-// recovery from exactly these volumes, and every volume is kept.
+// stopRebound deletes the Pods whose PVC is bound to another PersistentVolume than the recorded one. Those Pods are
+// never created again. Invariant: the user agreed to a recovery from exactly these volumes, and every volume is kept.
 func stopRebound(w *planner.Planner) {
 	const why = "spec.recovery approves it, and its volume is kept"
 	for _, m := range w.Cluster.MembersWith(state.Member.Rebound) {
@@ -60,14 +62,16 @@ func stopRebound(w *planner.Planner) {
 	}
 }
 
-// asksAgain reports whether the volumes have been read, and the consent that was given before does not cover the plan.
-func asksAgain(c *state.Cluster) bool {
+// needsNewApproval reports whether the volumes have been inspected, and the resulting recovery plan needs another
+// approval than the one in spec.recovery.
+func needsNewApproval(c *state.Cluster) bool {
 	loss := quorumloss.Examine(c).Loss
 	return loss != nil && (quorumloss.NoSourceProposed(*loss) || !agreedTo(c, *loss))
 }
 
-// DeleteCopiedPods deletes the Pods of a cluster in another namespace. Those from an earlier release would join it.
-// They are not members here, so a pause does not cover them.
+// DeleteCopiedPods deletes Pods that were copied here from a cluster in another namespace, as by a backup tool. Copies
+// of Pods from an earlier operator release would join the original cluster. They are not members here, so spec.paused
+// does not protect them.
 // Invariant: every PVC is kept, and no Pod is deleted while a tool may be restoring files through it.
 func DeleteCopiedPods(w *planner.Planner) {
 	c := w.Cluster
@@ -85,7 +89,7 @@ func DeleteCopiedPods(w *planner.Planner) {
 	}
 }
 
-// reboundNames are the survivors on rebound volumes.
+// reboundNames names the surviving members whose PVC is bound to another PersistentVolume than the recorded one.
 func reboundNames(loss state.QuorumLoss) []string {
 	var list []string
 	for _, s := range loss.Survivors {
@@ -96,7 +100,8 @@ func reboundNames(loss state.QuorumLoss) []string {
 	return list
 }
 
-// agreedTo reports whether spec.recovery is a complete and unused consent to this loss.
+// agreedTo reports whether spec.recovery approves a recovery from this quorum loss, confirms every missing member that
+// may still run, and has not been used yet.
 func agreedTo(c *state.Cluster, loss state.QuorumLoss) bool {
 	consent := c.Object.Spec.Recovery
 	return consent != nil && consent.QuorumLossID == loss.ID &&

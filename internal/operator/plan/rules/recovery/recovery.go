@@ -48,8 +48,9 @@ func HandleQuorumLoss(w *planner.Planner) {
 	}
 }
 
-// HandleRetainedVolumes offers the same plan to a new cluster that finds PVCs with the names of its members.
-// Invariant: it starts without their data only if the user approves that.
+// HandleRetainedVolumes offers a recovery plan, as after a quorum loss, to a new cluster that finds PVCs with the names
+// of its members.
+// Invariant: the cluster starts without their data only if the user approves that.
 func HandleRetainedVolumes(w *planner.Planner) {
 	if w.Cluster.WouldIgnoreRetained() {
 		HandleQuorumLoss(w)
@@ -57,8 +58,8 @@ func HandleRetainedVolumes(w *planner.Planner) {
 	}
 }
 
-// reportDoubts says what must be known before a loss is proven: what an administrator can do about it, or else what is
-// in progress.
+// reportDoubts reports the open questions that keep the operator from declaring the quorum permanently lost. It reports
+// those that an administrator can act on, or else the check that is in progress.
 func reportDoubts(w *planner.Planner, doubts reasons.Problems) {
 	asked := false
 	for _, d := range doubts {
@@ -86,7 +87,7 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 	switch {
 	case seeding.ReportObstacle(w, loss):
 	case !agreed && quorumloss.NoSourceProposed(loss):
-		reportLoss(w, loss, chooseAdvice(c, loss))
+		reportLoss(w, loss, chooseSourceAdvice(c, loss))
 	case consent == nil && (loss.Rebound() || !c.Formed()):
 		reportLoss(w, loss, reasons.AcceptPlan.With(c.Object.Name, c.Object.Namespace))
 	case consent == nil:

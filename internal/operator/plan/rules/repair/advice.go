@@ -13,7 +13,7 @@ import (
 )
 
 // isIsolated reports whether the member's raft is running and knows no leader, while the others serve. A member with a
-// hung disk still names its last leader. One that has just started does not answer until it finds one.
+// hung disk still names its last leader. A member that has just started does not answer until it finds a leader.
 func isIsolated(c *state.Cluster, m state.Member) bool {
 	if !c.Etcd.Serving || c.Etcd.Leader == 0 || m.Pod == nil || m.Pod.Terminating {
 		return false
@@ -26,7 +26,8 @@ func isIsolated(c *state.Cluster, m state.Member) bool {
 	return (c.Answers(m) && m.Probe.Leader == 0) || searching
 }
 
-// isolationProblem reports an isolated member. A replacement helps only if it gets another network, so it comes last.
+// isolationProblem reports an isolated member. A replacement helps only if the new member gets another network, so that
+// advice comes last.
 func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 	do := reasons.ReconnectMember.With(m.Pod.Node, c.Object.Namespace, m.Name)
 	if remedy.MayReplace(c, m) {
@@ -35,8 +36,8 @@ func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 	return reasons.MemberIsolated.About(m.Name).Of(m.Name).Do(do)
 }
 
-// keptAdvice is the advice for a member that is kept for lack of room. If removing all such members would let the rest
-// tolerate more failures, it says what that gains and risks.
+// keptAdvice is the advice for a member that is down, and is not replaced because there is no room for a new one. If
+// removing all such members would let the rest tolerate more failures, the advice says what that gains and risks.
 func keptAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	kept := c.MembersWith(func(other state.Member) bool { return health.LossOf(c, other).Kept })
 	request, rest := remedy.RequestReplacement(c, m), c.VoterCount()-len(kept)

@@ -20,14 +20,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 )
 
-// A lost voter is replaced on a new volume in the same slot: it is removed, which shuts it out of raft, and scale-up
-// fills the slot. Dead members are removed first, one at a time, before anything is added. etcd refuses to add a member
-// while one of three is down (server/etcdserver/server.go, mayAddMember), and each such removal takes the cluster
-// further from quorum loss.
+// A lost voter is replaced on a new volume under the same name: it is removed, which shuts it out of raft, and scale-up
+// adds a new member. Dead members are removed first, one at a time, before anything is added. etcd refuses to add a
+// member while one of three is down (server/etcdserver/server.go, mayAddMember), and each such removal takes the
+// cluster further from quorum loss.
 
-// ReplaceLost removes the lost voters, one at a time. Invariant: the projection shows a proven-healthy majority without
-// it (remove), the member is neither healthy nor unknown, and its data is deleted, inaccessible or corrupt. Manual
-// repair waits for a request, and a hibernated cluster waits until it wakes.
+// ReplaceLost removes the lost voters, one at a time. Invariant: a majority is known to be healthy without the member
+// (procedures.RemoveMember), the member is neither healthy nor unknown, and its data is deleted, inaccessible or
+// corrupt. Manual repair waits for a request, and a hibernated cluster waits until it wakes.
 func ReplaceLost(w *planner.Planner) {
 	c := w.Cluster
 	if c.Hibernated() || health.DependsOnRebound(c) {
@@ -44,7 +44,7 @@ func ReplaceLost(w *planner.Planner) {
 		w.ExcuseUntil(l.CountsAt)
 		switch {
 		case c.VoterCount() == 1:
-			w.Report(reasons.Wait(reasonOf(m), m.Name+", the only member, is lost: "+l.Why).
+			w.Report(reasons.Wait(lossReason(m), m.Name+", the only member, is lost: "+l.Why).
 				Do(reasons.CopyIfResponding.With(reasons.CopyData)).Blocking(planner.Membership))
 		case !health.IsReplaceable(c, m):
 			reportLost(w, m, l)
@@ -63,7 +63,7 @@ func ReplaceLost(w *planner.Planner) {
 }
 
 // lostMembers returns the listed members that will count as lost unless they recover, and the voters that are lost.
-// Those that may be replaced come first, starting with one whose removal has begun.
+// Among the lost voters, those that may be replaced come first, starting with a voter whose removal has begun.
 func lostMembers(c *state.Cluster) (waits, due []state.Member) {
 	for _, m := range c.Members {
 		switch l := health.LossOf(c, m); {
@@ -122,11 +122,13 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 	}
 }
 
-// waitOverrun is how much longer than planned the wait for room may take. A pending new member would get as long.
+// waitOverrun is how much longer than planned the operator waits for room for a replacement, before it asks for action.
+// A pending new member would get as long.
 const waitOverrun = 15 * time.Minute
 
-// reportProlongedWait asks for action if the wait for room keeps starting over, as it does with each restart of the
-// operator. Only the status remembers when it began, which is good enough for a report, but not for a removal.
+// reportProlongedWait asks for action if the wait for room for a member's replacement keeps starting over, as it does
+// with each restart of the operator. Only the status remembers when it began, which is good enough for a report, but
+// not for a removal.
 func reportProlongedWait(w *planner.Planner, m state.Member, what string) {
 	c := w.Cluster
 	since := c.Remembered().AwaitedSince
@@ -142,7 +144,7 @@ func reportProlongedWait(w *planner.Planner, m state.Member, what string) {
 
 // reportLost says how to request the replacement of a lost member.
 func reportLost(w *planner.Planner, m state.Member, l health.Loss) {
-	p := reasons.Wait(reasonOf(m), m.Name+" is lost: "+l.Why)
+	p := reasons.Wait(lossReason(m), m.Name+" is lost: "+l.Why)
 	if m.Rebound() {
 		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, health.ReboundNotice(w.Cluster, []string{m.Name}))
 	}
@@ -152,7 +154,7 @@ func reportLost(w *planner.Planner, m state.Member, l health.Loss) {
 	w.Report(p.About(m.Name).Do(reasons.ReplaceMember.With(remedy.RequestReplacement(w.Cluster, m))))
 }
 
-func reasonOf(m state.Member) string {
+func lossReason(m state.Member) string {
 	if m.Wiped() {
 		return v1alpha1.ReasonVolumeWiped
 	}

@@ -43,8 +43,9 @@ func ReportUnmetRequests(w *planner.Planner) {
 	}
 }
 
-// CheckRequestedMember notes a request that names no member. So does every request from the removal of its member until
-// the replacement is complete, which is why this is only a hint.
+// CheckRequestedMember notes a replace-member annotation whose ID belongs to no member. That is also true of a valid
+// request, from the removal of its member until the replacement is complete, so this check is silent while the operator
+// is busy.
 func CheckRequestedMember(c *state.Cluster, report planner.Reporter) {
 	asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
 	if id, err := metadata.ParseID(asked); err == nil && c.Etcd.Listed && c.MemberByID(id) == nil {
@@ -55,8 +56,8 @@ func CheckRequestedMember(c *state.Cluster, report planner.Reporter) {
 }
 
 // ReplaceDuringScaleUp puts a requested replacement before the rest of a scale-up, which may be stalled. The last voter
-// that was added stands in for the old one. Invariant: the removal leaves at least three voters, which tolerate as
-// many failures as the present ones.
+// that was added stands in for the old one. Invariant: the removal leaves at least three voters, which tolerate as many
+// failures as the current voters do.
 func ReplaceDuringScaleUp(w *planner.Planner) {
 	c := w.Cluster
 	asked := c.MembersWith(func(m state.Member) bool { return !m.Learner && health.ReplacementRequested(c, m) })

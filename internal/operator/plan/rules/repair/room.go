@@ -14,8 +14,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// requestDryRun makes the decision provisional, unless Kubernetes has been asked about the member's replacement. That
-// starts with the proven template, and gets the spec if it cannot.
+// requestDryRun asks for a dry run that shows whether Kubernetes would admit the member's replacement, unless the
+// result is already known. The decision is then provisional, and is planned again with the result. Like the replacement
+// itself, the dry run tries the last template that worked first, and then the spec's.
 func requestDryRun(w *planner.Planner, m state.Member) {
 	c := w.Cluster
 	if c.ReplacementDryRun != nil {
@@ -31,7 +32,8 @@ func requestDryRun(w *planner.Planner, m state.Member) {
 	w.Signals.Needs.Replacement = launches
 }
 
-// describeShortage is a sentence about what keeps the member's replacement from starting; empty if no request says so.
+// describeShortage is a sentence about what keeps the member's replacement from starting; empty if neither a dry run
+// nor a placeholder Pod shows that.
 func describeShortage(c *state.Cluster, m state.Member) string {
 	if c.ReplacementDryRun.Refuses() {
 		return "The dry run of a new member failed: " + c.ReplacementDryRun.Refusal
@@ -42,7 +44,7 @@ func describeShortage(c *state.Cluster, m state.Member) string {
 	return ""
 }
 
-// awaitRoom reports a member whose wait is not over, and whose replacement needs a new node.
+// awaitRoom reports a member that is down but does not count as lost yet, and whose replacement would need a new node.
 func awaitRoom(w *planner.Planner, m state.Member, what string) {
 	c, next := w.Cluster, "Unless it recovers, it will be replaced once there is room"
 	shortage := describeShortage(c, m)
@@ -60,7 +62,8 @@ func awaitRoom(w *planner.Planner, m state.Member, what string) {
 	w.Report(p.Blocking())
 }
 
-// reportKept asks for action about a member whose wait is over, and that is not replaced because its volume may return.
+// reportKept asks for action about a member that has been down for long enough to be replaced, but is kept because its
+// volume may return.
 func reportKept(w *planner.Planner, m state.Member, what, why string) {
 	c := w.Cluster
 	if shortage := describeShortage(c, m); shortage != "" {

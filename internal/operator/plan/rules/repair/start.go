@@ -38,7 +38,7 @@ func StartMissingPods(w *planner.Planner) {
 			m.Reason = message
 			awaited = append(awaited, m)
 		case yields:
-			freeRoom(w, m)
+			deleteLearnerPodForRoom(w, m)
 		case serves, leaves:
 		}
 	}
@@ -49,10 +49,10 @@ func StartMissingPods(w *planner.Planner) {
 	awaitMembers(w, awaited)
 }
 
-// freeRoom deletes the learner's Pod while a voter has no node. The only voter's Pod may be gone before the operator
-// can remove the learner, which would then keep its place for good. Invariant: the learner has no vote, and its volume
-// stays.
-func freeRoom(w *planner.Planner, learner state.Member) {
+// deleteLearnerPodForRoom deletes the learner's Pod while a voter has no node, to give the voter its room. The only
+// voter's Pod may be gone before the operator can remove the learner, which would then occupy the node for good.
+// Invariant: the learner has no vote, and its volume stays.
+func deleteLearnerPodForRoom(w *planner.Planner, learner state.Member) {
 	unplaced := w.Cluster.MembersWith(func(m state.Member) bool {
 		return m.ID != learner.ID && (m.Pod == nil || m.Pod.Node == "")
 	})
@@ -62,7 +62,8 @@ func freeRoom(w *planner.Planner, learner state.Member) {
 	}
 }
 
-// whyStart completes both "start demo-1" and the event "Started demo-1".
+// whyStart returns the reason for starting the members. The text must fit after both the step "start demo-1" and the
+// event "Started demo-1".
 func whyStart(c *state.Cluster, launches []steps.Launch) string {
 	isNew := func(l steps.Launch) bool { return l.First }
 	switch first, _ := restores.FirstStart(c); {
@@ -84,13 +85,13 @@ type stage int
 
 const (
 	serves stage = iota
-	// starts: nothing is in the way of its Pod.
+	// starts means that the voter has no Pod, and nothing prevents creating one.
 	starts
-	// waits for something temporary, or for an administrator.
+	// waits means that the voter waits for something temporary, or for an administrator.
 	waits
-	// leaves: it is about to be removed, and not started before.
+	// leaves means that the voter is lost and about to be removed, so it is not started.
 	leaves
-	// yields: it is a learner that cannot join now, and must leave its room to the voters.
+	// yields means that the member is a learner that cannot join now, and must leave its room to the voters.
 	yields
 )
 
@@ -151,8 +152,8 @@ func awaitMembers(w *planner.Planner, members []state.Member) {
 	w.Report(p)
 }
 
-// aboutToBeRemoved reports whether a lost member is about to be removed, so that it need not be started. Any other is:
-// its Pod may wait for a node that is yet to come, which an autoscaler adds for a Pod that waits and for nothing else.
+// aboutToBeRemoved reports whether a lost member is about to be removed, so that it need not be started. Any other lost
+// member is started: its Pod may need a new node, and an autoscaler adds one only for a pending Pod.
 func aboutToBeRemoved(w *planner.Planner, m state.Member) bool {
 	return w.Cluster.Etcd.Listed && health.IsReplaceable(w.Cluster, m) &&
 		health.ProjectQuorum(w.Cluster, quorum.Remove, m.ID).Allowed
@@ -172,7 +173,7 @@ func scaleDownGoesFirst(w *planner.Planner) bool {
 }
 
 // correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong
-// release. Every other change waits for its health, which only this can restore.
+// release. Every other change waits until the voter is healthy, which it cannot become with the wrong image.
 func correctImage(w *planner.Planner, m state.Member, activity string) {
 	c := member.ClusterFor(w.Cluster, m.Name)
 	if c.VoterCount() > 1 || !m.Probe.Answered || m.RunsOldImage() || m.Pod.Terminating ||

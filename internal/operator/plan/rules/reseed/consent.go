@@ -10,8 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 )
 
-// followConsent ends an attempt that spec.recovery no longer describes, and reports whether there is one. The record
-// for another source is created before the old one is deleted, so the members stay stopped and the evidence holds.
+// followConsent cancels or replaces a recovery attempt that spec.recovery no longer describes, and reports whether it
+// did. If the user has chosen another data source, the new record is created before the old one is deleted, so the
+// members stay stopped and their inspected logs cannot change.
 // Invariant: the operator never moves on to another source by itself.
 func followConsent(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
@@ -35,7 +36,8 @@ func followConsent(w *planner.Planner, r *state.Reseed) bool {
 	return true
 }
 
-// reportFailedRecovery requires action at once, and offers the next source.
+// reportFailedRecovery reports that the recovery from the chosen data source has failed. It requires action at once,
+// and offers the next source.
 func reportFailedRecovery(w *planner.Planner, r *state.Reseed) {
 	c, next := w.Cluster, quorumloss.CurrentPlan(w.Cluster, r)
 	do := c.CancelAdvice(r)

@@ -13,10 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// confirmEvidence rereads the logs from which the newest was chosen, now that nothing can append to them. They may have
-// been read long before the approval, and a quorum may have formed and failed since without being observed, so another
-// log may be the newest now. The salvage itself compares the chosen one with the evidence. It reports
-// whether there is still something to do.
+// confirmEvidence inspects the surviving members' raft logs again, now that all members have stopped and nothing can
+// append to them. They may have been read long before the approval, and a quorum may have formed and failed since
+// without being observed, so another log may be the newest now. The Pod that copies the chosen log checks that log
+// itself. The result is true while an inspection is outstanding.
 func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
 	if r.Seeded() || c.OperatorImage == "" {
@@ -24,7 +24,7 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 	}
 	var waiting []string
 	stuck := false
-	for _, s := range passedOver(r.Loss) {
+	for _, s := range unchosenSurvivors(r.Loss) {
 		m := c.MemberByID(s.MemberID)
 		if m == nil || m.Volume == nil || m.Volume.UID != s.VolumeUID {
 			continue // its volume is gone, and its log was older than the chosen one
@@ -44,8 +44,8 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 		if p := quorumloss.FullNode(c, *m.Volume); p != nil {
 			w.Report(*p)
 		}
-		waiting = append(waiting, s.Volume+waitingOf(i))
-		stuck = stuck || waitingOf(i) != ""
+		waiting = append(waiting, s.Volume+waitingSuffix(i))
+		stuck = stuck || waitingSuffix(i) != ""
 	}
 	if len(waiting) == 0 {
 		return false
@@ -58,8 +58,9 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 	return true
 }
 
-// passedOver are the survivors that were not chosen, and from which no recovery has failed.
-func passedOver(loss state.QuorumLoss) []state.Survivor {
+// unchosenSurvivors returns the surviving members whose data was not chosen for the recovery, except those from which a
+// recovery has already failed.
+func unchosenSurvivors(loss state.QuorumLoss) []state.Survivor {
 	return slices.DeleteFunc(slices.Clone(loss.Survivors), func(s state.Survivor) bool {
 		return s.MemberID == loss.Chosen || slices.Contains(loss.SourceNames(v1alpha1.SourceFailed), s.Name)
 	})
@@ -77,15 +78,16 @@ func confirmingInspection(c *state.Cluster, r *state.Reseed, s state.Survivor) *
 	return &c.Inspections[at]
 }
 
-func waitingOf(i *state.Inspection) string {
+func waitingSuffix(i *state.Inspection) string {
 	if i == nil || i.Waiting == "" {
 		return ""
 	}
 	return " (" + state.Truncate(i.Waiting, state.MaxQuoted) + ")"
 }
 
-// otherLogs says which survivor's log no longer matches the approved evidence.
-func otherLogs(c *state.Cluster, r *state.Reseed) string {
+// describeChangedLog says which surviving member's raft log has changed or become unreadable since the user approved
+// the recovery; empty if none has.
+func describeChangedLog(c *state.Cluster, r *state.Reseed) string {
 	for _, s := range r.Loss.Survivors {
 		i := confirmingInspection(c, r, s)
 		switch {

@@ -1,5 +1,6 @@
 // Package reseed carries out a restore or a recovery: it replaces the cluster with a new one, whose first member starts
-// on a seeded volume. It also cleans up after a takeover.
+// on a volume that a helper Pod (the seed Pod) has filled with the data. That is called a reseed. The package also
+// cleans up after a takeover.
 package reseed
 
 import (
@@ -26,7 +27,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// CleanUp deletes the Pods that a reseed no longer needs, and finishes the records of those that have switched.
+// CleanUp deletes the Pods that a restore, recovery or takeover no longer needs, and marks its record as finished once
+// the new cluster has replaced the old one.
 func CleanUp(w *planner.Planner) {
 	c := w.Cluster
 	if c.Latch == nil {
@@ -47,8 +49,9 @@ func CleanUp(w *planner.Planner) {
 }
 
 // Advance carries out a recorded recovery or restore, in this order: no Pod of the old cluster runs; the data is on a
-// new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
-// CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
+// new volume; the old CAs are replaced; the latch (the ConfigMap with the cluster's identity) names the new cluster. A
+// restore fetches its data first and keeps the CAs. The old cluster's data does not change before the latch does, so
+// deleting the record goes back to it.
 func Advance(w *planner.Planner) {
 	switch c, r := w.Cluster, w.Cluster.ActiveReseed(); {
 	case c.Latch == nil:
@@ -56,7 +59,8 @@ func Advance(w *planner.Planner) {
 		seeding.HoldVolume(w, r)
 		seeding.PlanReseedStep(w, func(w *planner.Planner) { planNextStep(w, r) })
 	case c.AwaitsFirstMember(c.Takeover()) && seeding.StartsBehindLock(c):
-		// The holder keeps its lock until the source is silent.
+		// In a takeover, the holder Pod keeps the database locked, so that the first member cannot serve until the old etcd
+		// has stopped answering.
 	default:
 		seeding.HandOverVolume(w)
 	}
@@ -91,7 +95,7 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 		seeding.SeedVolume(w, r)
 	case replaceCAs(w, r):
 	default:
-		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as started, so that its
+		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as having run, so that its
 		// member can never start empty; the latch is changed at the version that was seen live.
 		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.Words().Activity,
 			seeding.WhySwitch(r))
@@ -125,8 +129,8 @@ func deleteStrayPods(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// reportLostLatch stops while nothing shows which of the two clusters is current, because a bootstrap could start
-// either one empty.
+// reportLostLatch stops everything if the latch ConfigMap was deleted during a restore, recovery or takeover. Nothing
+// then shows whether the old or the new cluster is current, and a bootstrap could start either one empty.
 func reportLostLatch(w *planner.Planner) {
 	for _, r := range w.Cluster.Reseeds {
 		if r.Finished {
@@ -145,8 +149,9 @@ func reportLostLatch(w *planner.Planner) {
 	}
 }
 
-// whyEvidenceIsStale says what no longer matches the evidence: a missing member is back, or the chosen volume has
-// changed. The rest of the evidence is not checked again.
+// whyEvidenceIsStale says what has changed since the user approved the recovery: a missing member is back, a survivor's
+// log differs, or the chosen volume has changed. It is empty if nothing has. The rest of the evidence is not checked
+// again.
 func whyEvidenceIsStale(c *state.Cluster, r *state.Reseed) string {
 	for _, gone := range r.Loss.Missing {
 		if why := whatReturned(c, gone); why != "" {
@@ -157,7 +162,7 @@ func whyEvidenceIsStale(c *state.Cluster, r *state.Reseed) string {
 		return ""
 	}
 	source := r.Loss.ChosenSource()
-	if why := otherLogs(c, r); why != "" || source == nil || source.Volume == nil {
+	if why := describeChangedLog(c, r); why != "" || source == nil || source.Volume == nil {
 		return why
 	}
 	switch chosen, v := source.Volume, c.VolumeByUID(source.Volume.VolumeUID); {
@@ -191,7 +196,7 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 
 // stopOldCluster stops all Pods of the lost cluster and its inspection Pods, and waits until they are deleted. A Pod
 // that cannot terminate is force-deleted, but only if its node is deleted or out of service, or the user has confirmed
-// the member.
+// that the member is gone. The result is true while a Pod remains.
 // Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
 func stopOldCluster(w *planner.Planner, r *state.Reseed) bool {
 	c, words, hint := w.Cluster, r.Words(), reasons.NoAction
@@ -256,14 +261,15 @@ func replaceCAs(w *planner.Planner, r *state.Reseed) bool {
 	return false
 }
 
-// isSuperseded reports whether a later recovery or restore has replaced the cluster that this one made.
+// isSuperseded reports whether a later recovery or restore has replaced the cluster that r created.
 func isSuperseded(c *state.Cluster, r *state.Reseed) bool {
 	follows := func(later *state.Reseed) bool { return state.BaseToken(later.From) == state.BaseToken(r.To) }
 	return !r.Switched(c.Latch) && r != c.ActiveReseed() && slices.ContainsFunc(c.Reseeds, follows)
 }
 
-// concludeReseed cleans up after the switch. Old volumes can appear after it has finished. They count as volumes of a
-// superseded recovery until that has finished too.
+// concludeReseed cleans up once a restore, recovery or takeover has replaced the old cluster: it keeps the old volumes,
+// deletes the helper Pods, and marks the record as finished. Old volumes can still appear after that. They count as
+// volumes of a superseded recovery until that recovery has finished too.
 func concludeReseed(w *planner.Planner, r *state.Reseed) {
 	var keep []string
 	for _, v := range r.Former {
@@ -276,7 +282,7 @@ func concludeReseed(w *planner.Planner, r *state.Reseed) {
 		return
 	}
 	for _, i := range w.Cluster.Inspections {
-		// Any other may be examining the next loss.
+		// Any other inspection Pod may belong to a later quorum loss.
 		if !i.Terminating && (i.Confirms == r.To || (i.VolumeUID != "" && w.Cluster.VolumeByUID(i.VolumeUID) == nil)) {
 			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
@@ -289,7 +295,8 @@ func concludeReseed(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// awaitSaving stops a recovery that would delete the Pod of an ephemeral member: it starts an empty cluster.
+// awaitSaving holds a recovery while the Pod of an ephemeral member still has data, and says how to save that data. The
+// recovery would delete the Pod and start an empty cluster.
 func awaitSaving(w *planner.Planner, p state.Pod) {
 	if left := quorumloss.MayServeIn(w.Cluster, p); left > 0 {
 		w.WakeAfter(left)

@@ -37,7 +37,7 @@ func Begin(w *planner.Planner) {
 			Suggest(c.RestoreAdvice))
 	case !empty && !restores.HasConsent(c):
 		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
-			"the restore cannot start because the cluster is not new"+otherCluster(c)).
+			"the restore cannot start because the cluster is not new"+otherClusterSuffix(c)).
 			Do(consentAdvice(want.Asked).With(metadata.FormatID(c.Latch.ClusterID), lockWarning(c))))
 	case want.Asked.Replaces != nil && !restores.HasConsent(c):
 		refuseStaleRestore(w)
@@ -53,8 +53,9 @@ func Begin(w *planner.Planner) {
 	}
 }
 
-// consentAdvice keeps an automatic restore in the spec. Applying a manifest does not remove the consent that a patch
-// has added to it.
+// consentAdvice is the advice for a restore that is refused because the cluster already has data: set
+// spec.restore.replaces, or, for an automatic restore (ifEmpty: Start), remove a stale replaces and keep the rest.
+// Applying a manifest does not remove a replaces that a patch has added.
 func consentAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
 	spec.Replaces = nil
 	if spec.StartsIfEmpty() {
@@ -63,8 +64,8 @@ func consentAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
 	return reasons.SetRestoreReplaces
 }
 
-// lockWarning returns what a restore in place does to locks, unless the spec has chosen. The operator reads no keys, so
-// only the plugin can list them.
+// lockWarning returns the warning that a restore in place gives locks back to their old holders; empty if
+// spec.restore.leasedKeys is set. The operator reads no keys, so only the kubectl plugin can list the locks.
 func lockWarning(c *state.Cluster) string {
 	if spec := c.Object.Spec.Restore; spec == nil || spec.LeasedKeys != nil || !c.Formed() {
 		return ""
@@ -72,7 +73,8 @@ func lockWarning(c *state.Cluster) string {
 	return " (without leasedKeys: Drop, locks return to old holders)"
 }
 
-// warnOfLeftoverConsent says how to get the automatic restore back after a one-time restore.
+// warnOfLeftoverConsent notes that spec.restore.replaces is left over from a one-time restore, and disables the
+// automatic restore (ifEmpty: Start).
 func warnOfLeftoverConsent(w *planner.Planner) {
 	c, spec := w.Cluster, w.Cluster.Object.Spec.Restore
 	if spec != nil && spec.Replaces != nil && ptr.Deref(spec.IfEmpty, "") == v1alpha1.IfEmptyStart &&
@@ -82,7 +84,8 @@ func warnOfLeftoverConsent(w *planner.Planner) {
 	}
 }
 
-// warnOfLocks keeps the warning in the status from the start of a restore in place until spec.restore is removed.
+// warnOfLocks keeps the warning about restored locks in the status from the start of a restore in place until
+// spec.restore is removed.
 func warnOfLocks(w *planner.Planner) {
 	if lockWarning(w.Cluster) != "" && w.Cluster.RestoreHasBegun() && w.Cluster.Object.Spec.Restore.Replaces != nil {
 		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "spec.restore.leasedKeys is not set").
@@ -101,16 +104,17 @@ func awaitArchive(w *planner.Planner) {
 }
 
 // refuseStaleRestore stops a one-time restore that was left in the manifest from rolling back a later cluster.
-// Invariant: consent to replace one cluster is no consent to fill another with the same old data.
+// Invariant: approval to replace one cluster is no approval to fill another with the same old data.
 func refuseStaleRestore(w *planner.Planner) {
 	c := w.Cluster
 	w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
-		"no member starts: this cluster is new"+otherCluster(c)+", so the data could be outdated").
+		"no member starts: this cluster is new"+otherClusterSuffix(c)+", so the data could be outdated").
 		Do(reasons.ChooseRestore.With(metadata.FormatID(c.Latch.ClusterID))).Blocking(planner.Everything))
 }
 
-// otherCluster continues a sentence if spec.restore.replaces is set. The caller knows that it does not match.
-func otherCluster(c *state.Cluster) string {
+// otherClusterSuffix returns a clause for a message, which says that spec.restore.replaces names another cluster; empty
+// if the field is not set. The caller knows that the ID does not match.
+func otherClusterSuffix(c *state.Cluster) string {
 	if id := c.Restore.Asked.Replaces; id != nil {
 		return ", and spec.restore.replaces names another cluster (" + *id + ")"
 	}

@@ -12,8 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckSource warns while a cluster is backed up, but a new one with its manifest would restore something else. A new
-// cluster refuses a manifest with replaces.
+// CheckSource warns if the cluster is backed up to an EtcdArchive, but spec.restore names other data, so that a cluster
+// recreated from the same manifest would not get the backup. A spec with replaces needs no warning, because a new
+// cluster refuses it.
 func CheckSource(c *state.Cluster, report planner.Reporter) {
 	spec := c.Object.Spec.Restore
 	if spec == nil || spec.Replaces != nil || c.WantsRestore() {

@@ -103,7 +103,7 @@ func resizePending(m state.Member) bool {
 	return m.Pod != nil && m.Pod.Resize.Pending != "" && !m.Pod.Resize.Infeasible
 }
 
-// mayRunShort reports whether the member may run short of CPU or memory after its resize.
+// mayRunShort reports whether the member has a pending resize after which it may run short of CPU or memory.
 func mayRunShort(m state.Member) bool { return resizePending(m) && !m.Pod.Resize.Harmless }
 
 // reportFitsNoNode reports a member that can neither be resized nor recreated with the resources in the spec.

@@ -14,7 +14,7 @@ import (
 // cluster can do without the member, as for a restart; it is the only member that cannot be dialed; and there is no
 // learner, whose member list would become outdated.
 func updatePeerURL(w *planner.Planner, m state.Member, activity, why string) {
-	if first := beforePeerURL(w.Cluster, m); first != "" {
+	if first := peerURLPrerequisite(w.Cluster, m); first != "" {
 		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + first))
 		return
 	}
@@ -24,8 +24,8 @@ func updatePeerURL(w *planner.Planner, m state.Member, activity, why string) {
 	}
 }
 
-// beforePeerURL says what must happen before the member's peer URL is changed; empty if nothing must.
-func beforePeerURL(c *state.Cluster, m state.Member) string {
+// peerURLPrerequisite says what must happen before the member's peer URL is changed; empty if nothing must.
+func peerURLPrerequisite(c *state.Cluster, m state.Member) string {
 	if l := c.Learner(); l != nil {
 		return "learner " + l.Name + " must be promoted or removed"
 	}

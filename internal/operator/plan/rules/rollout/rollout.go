@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 )
 
-// ChangeMembers changes one member at a time, in the order of drift.NextToChange. Another rule removes surplus voters
+// ChangeMembers changes one member at a time, in the order of drift.NextToChange. scale.Down removes surplus voters
 // first.
 func ChangeMembers(w *planner.Planner) {
 	c := w.Cluster
@@ -43,11 +43,11 @@ func ChangeMembers(w *planner.Planner) {
 	default:
 		procedures.CancelUnwantedRemovals(w, 0) // a relocated member stays until its replacement votes
 	}
-	w.Report(reasons.Wait(n.Activity, changesLeft(c, m, changing)).Of(m.Name))
+	w.Report(reasons.Wait(n.Activity, describeRemainingChanges(c, m, changing)).Of(m.Name))
 }
 
-// changesLeft says what is done to the member and why, and which members follow.
-func changesLeft(c *state.Cluster, m state.Member, changing []state.Member) string {
+// describeRemainingChanges says what is done to the member and why, and which members follow.
+func describeRemainingChanges(c *state.Cluster, m state.Member, changing []state.Member) string {
 	n, fate := drift.NextNeed(c, m), "will be restarted"
 	if n.Treatment == drift.Relocated {
 		fate = "will be replaced by a new member"
@@ -60,8 +60,9 @@ func changesLeft(c *state.Cluster, m state.Member, changing []state.Member) stri
 	return message
 }
 
-// patchPod changes the image of a running Pod, which restarts its container. Invariants: as for restart; the data stays
-// where it is, and its record names the version before it runs.
+// patchPod changes the image of a running Pod, which restarts its container. Invariants: those of
+// procedures.RestartMember; the data stays where it is, and the new etcd version is recorded on the volume before that
+// version runs.
 func patchPod(w *planner.Planner, m state.Member, activity, why string) {
 	if !procedures.MayInterrupt(w, m, activity, why) {
 		return

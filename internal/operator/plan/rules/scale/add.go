@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// addLearner adds a member to the slot when all voters are healthy, and none is on its way. It becomes a voter once it
-// is in sync; see AdvanceLearner.
+// addLearner adds a learner with the ordinal slot, if all voters are healthy and there is no learner yet. The learner
+// becomes a voter once it is in sync; see AdvanceLearner.
 func addLearner(w *planner.Planner, slot int, activity, want string) {
 	c := w.Cluster
 	if c.Learner() != nil {
@@ -49,8 +49,8 @@ func addLearner(w *planner.Planner, slot int, activity, want string) {
 	}
 }
 
-// awaitAcceptance reports that a voter would reject a new member, and transfers leadership away from one that cannot
-// restart before the addition.
+// awaitAcceptance reports that a voter would reject a new member, and transfers leadership away from that voter if it
+// cannot restart before the addition.
 func awaitAcceptance(w *planner.Planner, m state.Member, activity, want string) {
 	c := w.Cluster
 	if c.Ephemeral() {

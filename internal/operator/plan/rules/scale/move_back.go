@@ -17,10 +17,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// MoveBack adds a member in a low slot that a scale-down has left empty. Down then removes the highest one. Without
-// room for that member it only reports a notice, so the cluster is Ready.
+// MoveBack closes a gap in the member names that a scale-down has left, such as demo-0, demo-1 and demo-4. It adds a
+// member with the missing ordinal, and Down then removes the highest one. Without room for the new member it only
+// reports a notice, so the cluster is Ready.
 //
-// Invariant: its learner is not pending while the operator restarts a voter, whose node or quota it would take.
+// Invariant: the new learner is not pending while the operator restarts a voter, whose node or quota it would take.
 func MoveBack(w *planner.Planner) {
 	c := w.Cluster
 	if !drift.MovesBack(c) {
@@ -30,12 +31,12 @@ func MoveBack(w *planner.Planner) {
 	case l == nil:
 		beginMoveBack(w)
 	case l.Pod == nil:
-		askAdmission(w, *l)
+		requestExtraMemberDryRun(w, *l)
 	case !drift.LacksRoom(c, *l):
 	case membersMustChange(w):
 		removeLearner(w, *l, "it has no node, and the voters must be changed first")
 	default:
-		p := missingNames(c, l.Name+" "+l.Reason)
+		p := missingEndpointsProblem(c, l.Name+" "+l.Reason)
 		if cause := c.Problem(*l); cause != nil && cause.Reason == reasons.NoFreeVolume.Reason {
 			p = p.Do(p.Advice().And(cause.Advice())) // it names the volumes that the removed members have released
 		}
@@ -43,7 +44,8 @@ func MoveBack(w *planner.Planner) {
 	}
 }
 
-// beginMoveBack adds the learner, unless Kubernetes would refuse its Pod or its PVC.
+// beginMoveBack adds a learner with the ordinal that a scale-down has left unused, unless Kubernetes would refuse its
+// Pod or its PVC.
 func beginMoveBack(w *planner.Planner) {
 	c := w.Cluster
 	slot, _ := drift.VacantSlot(c)
@@ -56,15 +58,15 @@ func beginMoveBack(w *planner.Planner) {
 			w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, want).Then("The voters must be changed first"))
 		}
 	case c.ExtraMemberDryRun == nil:
-		askAdmission(w, joiner)
+		requestExtraMemberDryRun(w, joiner)
 	case c.ExtraMemberDryRun.Refuses():
-		w.Report(missingNames(c, c.ExtraMemberDryRun.Refusal))
+		w.Report(missingEndpointsProblem(c, c.ExtraMemberDryRun.Refusal))
 	default:
 		addLearner(w, slot, v1alpha1.ReasonMovingMember, want)
 	}
 }
 
-func askAdmission(w *planner.Planner, m state.Member) {
+func requestExtraMemberDryRun(w *planner.Planner, m state.Member) {
 	if w.Cluster.ExtraMemberDryRun == nil {
 		w.Signals.Needs.ExtraMember = new(launch.Prepare(w.Cluster, m))
 	}
@@ -82,7 +84,7 @@ func membersMustChange(w *planner.Planner) bool {
 	return w.PDB.ProtectAll || rollsOut || changesMinor
 }
 
-// whyMoveBackStops says why the learner of a move back must be removed before anything else; empty if it need not.
+// whyMoveBackStops says why the learner that MoveBack added must be removed before anything else; empty if it need not.
 //
 // Invariant: a voter that has stopped, for any reason, gets its room back.
 func whyMoveBackStops(c *state.Cluster, l state.Member) string {
@@ -95,16 +97,17 @@ func whyMoveBackStops(c *state.Cluster, l state.Member) string {
 	return ""
 }
 
-// votersDown names the voters that may need a new Pod, or are waiting for a node. A skewed voter does not count,
-// because it gets no node before the learner does.
+// votersDown names the voters that may need a new Pod, or are waiting for a node. A voter that the spread constraints
+// allow on no node (IsSkewed) does not count, because it gets no node before the learner does.
 func votersDown(c *state.Cluster) string {
 	return state.JoinNames(slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		return m.IsSkewed() || (m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung())
 	}))
 }
 
-// missingNames names the endpoints that have no voter, and what keeps them from getting one.
-func missingNames(c *state.Cluster, obstacle string) reasons.Problem {
+// missingEndpointsProblem returns the problem that some member names below spec.replicas have no voter since a
+// scale-down. The obstacle says why no member can be added.
+func missingEndpointsProblem(c *state.Cluster, obstacle string) reasons.Problem {
 	var missing []string
 	for slot := range c.Replicas() {
 		if !slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return m.Slot == slot }) {

@@ -12,8 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// FinishRemoval completes a confirmed removal: it retires the volume, then deletes the Pod. Invariant: etcd's
-// linearizable list lacks the member, so raft never lets it vote again, whatever its Pod and volume still do.
+// FinishRemoval completes a confirmed removal: it marks the member's volume as retired, so that it is never started
+// again, and then deletes the Pod. Invariant: etcd's linearizable list lacks the member, so raft never lets it vote
+// again, whatever its Pod and volume still do.
 func FinishRemoval(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Etcd.Listed {
@@ -47,9 +48,9 @@ func FinishRemoval(w *planner.Planner) {
 	}
 }
 
-// trimLaunched limits the record of launched members to those that etcd lists. Counting others could make an intact
-// majority seem lost. Invariant: the list was read after the record, a member is listed before it is recorded, and
-// nothing of a dropped member could be mistaken for a member's once the list is unavailable.
+// trimLaunched drops removed members from the latch's list of the members that were ever launched. Counting them could
+// make an intact majority seem lost. Invariant: etcd's member list was read after the latch, a member is listed before
+// it is recorded, and nothing of a dropped member could be mistaken for a member's once the list is unavailable.
 func trimLaunched(w *planner.Planner) {
 	if !w.Cluster.Formed() {
 		return
@@ -60,7 +61,7 @@ func trimLaunched(w *planner.Planner) {
 	}
 }
 
-// removalProblem says what keeps the Pod of a removed member, and what an administrator can do.
+// removalProblem says why the Pod of a removed member still exists, and what an administrator can do.
 func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
 	p := reasons.Wait(v1alpha1.ReasonScalingDown, pod.Name+" is being removed").About(pod.Name)
 	switch {
@@ -73,8 +74,8 @@ func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
 	return p
 }
 
-// DeleteRetiredVolumes deletes retired volumes once the cluster is healthy without them. Invariant: the volume's record
-// says retired, which was written only after a linearizable list lacked its member.
+// DeleteRetiredVolumes deletes the volumes of removed members once the cluster is healthy without them. Invariant: the
+// volume's record says retired, which was written only after a linearizable list lacked its member.
 func DeleteRetiredVolumes(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Etcd.Listed || !c.AllVotersHealthy() || c.VoterCount() != c.Replicas() {

@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 )
 
-// Up adds members when more voters are wanted: one at a time, each as a learner first. The rules that start and
-// promote it stand before this one (learner.go).
+// Up adds members when more voters are wanted: one at a time, each as a learner first. The rules that start and promote
+// the learner come before this one (learner.go).
 func Up(w *planner.Planner) {
 	c := w.Cluster
 	if voters := c.VoterCount(); c.Etcd.Listed && voters < c.Replicas() {
@@ -34,7 +34,7 @@ func AddBeforeRelocation(w *planner.Planner) {
 	}
 	if relocating := drift.MembersToRelocate(c); len(relocating) > 0 {
 		m, n := relocating[0], drift.NeedOf(c, relocating[0])
-		if left := podMayFollowIn(c, m); left > 0 {
+		if left := podDeletionWait(c, m); left > 0 {
 			w.WakeAfter(left)
 			w.Report(reasons.Wait(n.Activity, m.Name+" will be replaced in a few seconds because "+n.Why).Of(m.Name))
 			return
@@ -44,23 +44,24 @@ func AddBeforeRelocation(w *planner.Planner) {
 	}
 }
 
-// podFollows is how long after a PVC its Pod may still be deleted by the same command or script.
-const podFollows = 10 * time.Second
+// podDeletionLag is how long after a PVC its Pod may still be deleted by the same command or script.
+const podDeletionLag = 10 * time.Second
 
-// podMayFollowIn is how much longer to wait for that. Without its Pod the member is replaced in its own slot, which
-// copies the data once; a relocation copies it twice. A large clock skew relative to Kubernetes causes no wait.
-func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
+// podDeletionWait is how much longer to wait in case the Pod of a member whose PVC was just deleted is deleted too.
+// Without its Pod the member is replaced under its own name, which copies the data once; a relocation copies it twice.
+// A large clock skew relative to Kubernetes causes no wait.
+func podDeletionWait(c *state.Cluster, m state.Member) time.Duration {
 	if m.Volume == nil || !m.Volume.Terminating || c.VoterCount() == 1 {
 		return 0
 	}
-	if age := c.Now.Sub(m.Volume.Deleted); age.Abs() < podFollows {
-		return podFollows - age
+	if age := c.Now.Sub(m.Volume.Deleted); age.Abs() < podDeletionLag {
+		return podDeletionLag - age
 	}
 	return 0
 }
 
-// slotInPlaceOf is the slot of the member that is added for a relocated one. One that leaves a slot beyond
-// spec.replicas goes back to a slot that was left.
+// slotInPlaceOf returns the ordinal for the new member that replaces the relocated member m. If m has an ordinal beyond
+// spec.replicas, the new member gets a lower ordinal that is vacant.
 func slotInPlaceOf(c *state.Cluster, m state.Member) int {
 	if slot, vacant := drift.VacantSlot(c); vacant && health.MustMoveDown(c, m) {
 		return slot
@@ -93,7 +94,7 @@ func Down(w *planner.Planner) {
 		return
 	}
 	victim := drift.SurplusVoter(c, voters)
-	if left := drift.StartupWait(c, victim); left > 0 && mayLinger(w, victim) {
+	if left := drift.StartupWait(c, victim); left > 0 && removalCanWait(w, victim) {
 		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then(victim.Name + " is starting").
 			Blocking(planner.Membership))
 		w.WakeAfter(left)
@@ -107,15 +108,16 @@ func Down(w *planner.Planner) {
 }
 
 // followsOtherLeader reports whether a serving voter names a different leader than the others. It will soon either
-// learn of the new leader or stop being ready. Removing it would be wrong in the first case, and removing another in
-// the second.
+// learn of the new leader or stop being ready. In the first case a scale-down should not remove this voter, and in the
+// second it should not remove another.
 func followsOtherLeader(c *state.Cluster, m state.Member) bool {
 	known := c.Etcd.Leader != 0
 	return known && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && c.Answers(m) && m.Probe.Leader != c.Etcd.Leader
 }
 
-// mayLinger reports whether the voter could be removed now, but that no more failures would be tolerated without it.
-func mayLinger(w *planner.Planner, m state.Member) bool {
+// removalCanWait reports whether the voter's removal can wait: it would be allowed now, but would not let the cluster
+// tolerate more failures.
+func removalCanWait(w *planner.Planner, m state.Member) bool {
 	without := health.ProjectQuorum(w.Cluster, quorum.Remove, m.ID)
 	return without.Allowed &&
 		without.FailureTolerance() <= health.ProjectQuorum(w.Cluster, quorum.None, 0).FailureTolerance()

@@ -6,7 +6,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckIgnoredInput names the metrics and Helm releases that the operator did not decode.
+// CheckIgnoredInput reports input that the operator ignored: a member's metrics that are too large, and Helm releases
+// that it could not decode.
 func CheckIgnoredInput(c *state.Cluster, report planner.Reporter) {
 	for _, m := range c.Members {
 		if m.MetricsTooLarge {

@@ -20,14 +20,15 @@ import (
 )
 
 const (
-	// blipTime is the longest fault that is not worth a restart.
+	// blipTime is how long a slow member's clients must keep failing before that is worth a restart.
 	blipTime = 30 * time.Second
-	// lastEpisode is the one that asks for action at once.
+	// lastEpisode is the number of times that a member must become slow before the status asks for action at once.
 	lastEpisode = 3
 )
 
-// RestartAvoided restarts an avoided member whose clients still suffer. Clients keep their connections for days, and
-// etcd has no other way to close them. A member that a rollout restarts anyway is left to that.
+// RestartAvoided restarts a slow member that the Services already leave out, if requests on its open connections keep
+// failing. Clients keep their connections for days, and etcd has no other way to close them. A member that a rollout
+// restarts anyway is left to the rollout.
 func RestartAvoided(w *planner.Planner) {
 	c := w.Cluster
 	n := drift.Need{Activity: v1alpha1.ReasonMemberSlow,
@@ -45,7 +46,8 @@ func RestartAvoided(w *planner.Planner) {
 	}
 }
 
-// ReportMembers reports each outlier, and a shared slowdown once.
+// ReportMembers reports each member that is far slower than the others. A slowdown of all members is reported once, for
+// the cluster.
 func ReportMembers(w *planner.Planner) {
 	c := w.Cluster
 	if again := c.Etcd.MeasureAgain; again > 0 {
@@ -71,7 +73,7 @@ func ReportMembers(w *planner.Planner) {
 	}
 }
 
-// slowResponse says what the operator does about an outlier.
+// slowResponse says what the operator does about a member that is far slower than the others.
 func slowResponse(c *state.Cluster, m state.Member) string {
 	avoids := fmt.Sprintf("The operator keeps clients away from it until it has been normal for %.0f minutes",
 		m.Slowness.RecoveryTime().Minutes())

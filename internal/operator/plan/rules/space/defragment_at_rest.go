@@ -27,7 +27,8 @@ const (
 	// a minute (server/etcdserver/server.go, monitorCompactHash). A member that restarts before then has lost its hash,
 	// and keeps its clients waiting while it reads all data again.
 	compactionCheck = 70 * time.Second
-	// nearQuota is the size of a database file, in percent of its quota, from which its backoff does not grow.
+	// nearQuota is the size of a database file, in percent of its quota, from which the delay between its defragmentations
+	// stops growing.
 	nearQuota = 80
 	// defragmentationPatience is how long a restarted member stays without clients if its defragmentation cannot begin.
 	defragmentationPatience = 2 * time.Minute
@@ -36,7 +37,7 @@ const (
 )
 
 // DefragmentAtRest reclaims unused space in the database files when all members are healthy and nothing else is
-// pending. It comes last because it is never urgent. Another rule handles a full quota.
+// pending. It comes last because it is never urgent. ResolveNoSpace handles a full quota.
 func DefragmentAtRest(w *planner.Planner) {
 	recordDefragmentationCopies(w)
 	c := w.Cluster
@@ -91,8 +92,8 @@ func dueForDefragmentation(w *planner.Planner) (due []state.Member) {
 	return due
 }
 
-// recordDefragmentationCopies updates the records of finished defragmentations, and reports those that were
-// interrupted.
+// recordDefragmentationCopies records on each PVC how much space the temporary database copies of interrupted
+// defragmentations may still take, and reports that space.
 func recordDefragmentationCopies(w *planner.Planner) {
 	for _, m := range w.Cluster.Members {
 		if m.Volume == nil || !m.Probe.Answered || m.Defragmentation.Running {
@@ -111,7 +112,8 @@ func recordDefragmentationCopies(w *planner.Planner) {
 	}
 }
 
-// defragmentNext defragments one that did not fail just now.
+// defragmentNext defragments the next of the fragmented members. It skips, and reports, those whose last attempt failed
+// recently or whose volume has no room for the copy.
 func defragmentNext(w *planner.Planner, fragmented []state.Member) {
 	c := w.Cluster
 	var ready []state.Member
@@ -143,8 +145,8 @@ func defragmentNext(w *planner.Planner, fragmented []state.Member) {
 	}
 }
 
-// drainAndDefragment first restarts a member whose clients would have to wait. Its next Pod stays out of the Services
-// (objects.keptFromClients), but votes while it is defragmented.
+// drainAndDefragment defragments the member. If that would keep clients waiting, it first restarts the member to move
+// them away. Its next Pod stays out of the Services (objects.keptFromClients), but votes while it is defragmented.
 func drainAndDefragment(w *planner.Planner, m state.Member) {
 	if regainsLeadership(w.Cluster, m) {
 		w.Report(reasons.Note(v1alpha1.ReasonDefragmenting,

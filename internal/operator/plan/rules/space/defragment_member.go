@@ -16,8 +16,8 @@ import (
 // defragmentMember makes a member rewrite its database. It answers nothing during that time, including reads and health
 // checks, but it keeps voting and storing raft entries (server/storage/backend/backend.go, defrag, locks only the
 // backend). So the PDB is not raised, but a leader, whose clients would all wait, transfers leadership first. Raft
-// blocks at a membership change until it is applied (server/etcdserver/raft.go), so guards.OperationInFlight allows
-// none.
+// blocks at a membership change until it is applied (server/etcdserver/raft.go), so guards.OperationInFlight allows no
+// membership change meanwhile.
 func defragmentMember(w *planner.Planner, m state.Member, activity, why string) {
 	if w.Cluster.Etcd.Leader == m.ID && w.Cluster.VoterCount() > 1 {
 		procedures.TransferLeadership(w, m, activity, "defragmented")
@@ -26,15 +26,16 @@ func defragmentMember(w *planner.Planner, m state.Member, activity, why string) 
 	w.Propose(planner.Membership, steps.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}, activity, why)
 }
 
-// pickLeaderLast is the member to take next: the lowest slot, the leader last.
+// pickLeaderLast returns the member to work on next: the one with the lowest ordinal, and the leader only if no other
+// is left.
 func pickLeaderLast(w *planner.Planner, members []state.Member) state.Member {
 	leads := func(m state.Member) int { return state.OneIf(m.ID == w.Cluster.Etcd.Leader) }
 	return slices.MinFunc(members, func(a, b state.Member) int { return leads(a) - leads(b) })
 }
 
 // roomAfterCopy is the free space, in bytes, that would remain on the member's volume next to the copy that a
-// defragmentation writes. Ephemeral storage, whose size is unknown, counts as sufficient. If an undeletable copy was
-// left once, another may be, and the database must still be able to grow to its quota.
+// defragmentation writes. Ephemeral storage, whose size is unknown, counts as sufficient. If an earlier defragmentation
+// has left a copy behind, the next one may do so too, and the database must still be able to grow to its quota.
 func roomAfterCopy(m state.Member) int64 {
 	if m.Volume == nil || m.Volume.Capacity == 0 {
 		return 0
@@ -46,8 +47,8 @@ func roomAfterCopy(m state.Member) int64 {
 	return m.Volume.Capacity - database - left - m.Probe.DBSizeInUse - member.LogRoom(m.Volume.Capacity)
 }
 
-// operationRetry is after how long a failed defragmentation or compaction is tried again, and after how long a
-// defragmentation that did not help is.
+// operationRetry is the delay before a defragmentation or compaction that failed, or a defragmentation that did not
+// help, is tried again.
 const operationRetry = 10 * time.Minute
 
 // endedWithin reports whether the last operation ended less than d ago.
@@ -62,7 +63,8 @@ func failureSuffix(o state.Operation) string {
 	return " (it failed: " + state.Truncate(o.Err, state.MaxQuoted) + ")"
 }
 
-// What a slow disk copies, and what it deletes, in about a third of a second.
+// briefCopy and briefDeletion are the bytes that a slow disk copies and deletes in about a third of a second. Clients
+// can wait for a defragmentation of that size.
 const briefCopy, briefDeletion = 16 << 20, 512 << 20
 
 // restartsBeforeDefragmentation reports whether the member's clients are moved away first. Only a restart closes their

@@ -30,7 +30,7 @@ func CheckStorageLimit(c *state.Cluster, report planner.Reporter) {
 }
 
 // CheckEvictions reports the members that a kubelet has evicted. Their Pods are usually replaced at once. If they took
-// the quorum's data with them, the cause must be fixed before the recovery, so it has no grace period.
+// the quorum's data with them, the cause must be fixed before the recovery, so the problem requires action at once.
 func CheckEvictions(c *state.Cluster, report planner.Reporter) {
 	for _, m := range c.Members {
 		if m.Pod == nil || m.Pod.Evicted == "" {

@@ -41,7 +41,7 @@ func ResolveNoSpace(w *planner.Planner) {
 		return
 	}
 	full := reasons.Wait(v1alpha1.ReasonAlarm, describeFull(names)+", so etcd is rejecting writes")
-	if above := aboveQuota(c); len(above) == 1 && above[0].Learner {
+	if above := membersAboveQuota(c); len(above) == 1 && above[0].Learner {
 		// etcd defragments no learner (server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
 		w.Report(full.Then("Learner " + above[0].Name + " will be defragmented once it is promoted"))
 		return
@@ -72,7 +72,7 @@ func makeSpace(w *planner.Planner, raised []state.Alarm) string {
 	if w.Forbids(planner.Membership) || !c.Etcd.Listed {
 		return "Another operation must finish first"
 	}
-	above := aboveQuota(c)
+	above := membersAboveQuota(c)
 	if silent := silentMembers(c); silent != "" {
 		return "The operator continues once " + silent + " responds"
 	}
@@ -86,10 +86,10 @@ func makeSpace(w *planner.Planner, raised []state.Alarm) string {
 	}
 	// A quota sized for volumes that are still being expanded would let them fill up, and a restart would lose ephemeral
 	// data.
-	if small := belowWantedQuota(c); len(small) > 0 && !expansionProgresses(c) && !c.Ephemeral() {
+	if small := membersBelowWantedQuota(c); len(small) > 0 && !expansionProgresses(c) && !c.Ephemeral() {
 		return raiseQuota(w, small)
 	}
-	unseen := c.MembersWith(func(m state.Member) bool { return freedUnseen(c, m) })
+	unseen := c.MembersWith(func(m state.Member) bool { return mayHaveUnreportedFreeSpace(c, m) })
 	switch {
 	case len(full) == 0:
 		return defragmentAbove(w, above)
@@ -104,19 +104,20 @@ func makeSpace(w *planner.Planner, raised []state.Alarm) string {
 	}
 }
 
-// freedUnseen reports whether a compaction may have freed more space than the member reports. Pages count as used until
-// later writes, and there are none now (bbolt, Stats.FreePageN, excludes pending pages). One defragmentation after the
-// compaction reveals it. Expiring leases cause one compaction after another, so the member gets time to serve reads.
-func freedUnseen(c *state.Cluster, m state.Member) bool {
+// mayHaveUnreportedFreeSpace reports whether a compaction may have freed more space than the member reports. Database
+// pages count as used until later writes, and there are none now (bbolt, Stats.FreePageN, excludes pending pages). One
+// defragmentation after the compaction reveals it. Expiring leases cause one compaction after another, so the member
+// gets time to serve reads.
+func mayHaveUnreportedFreeSpace(c *state.Cluster, m state.Member) bool {
 	const bytesPerSecond = 16 << 20 // a third of the rate of a slow defragmentation
 	rest := time.Duration(m.Probe.DBSize/bytesPerSecond) * time.Second
 	return m.Probe.Answered && state.Percent(m.Probe.DBSize, m.Quota()) >= sizing.HighPercent &&
 		(m.Defragmentation.Ended.IsZero() || m.Defragmentation.Err != "" ||
-			(beforeCompaction(c, m) && !endedWithin(c, m.Defragmentation, rest)))
+			(defragmentedBeforeCompaction(c, m) && !endedWithin(c, m.Defragmentation, rest)))
 }
 
-// beforeCompaction reports whether the member's last defragmentation ended before the last compaction.
-func beforeCompaction(c *state.Cluster, m state.Member) bool {
+// defragmentedBeforeCompaction reports whether the member's last defragmentation ended before the last compaction did.
+func defragmentedBeforeCompaction(c *state.Cluster, m state.Member) bool {
 	return m.Defragmentation.Ended.Before(c.Etcd.Compaction.Ended)
 }
 
@@ -139,7 +140,8 @@ func raiseQuota(w *planner.Planner, small []state.Member) string {
 		state.FormatBytes(sizing.StartingQuota(w.Cluster)), state.JoinNames(small))
 }
 
-// defragmentAbove reclaims unused space. The data itself fits in every member that is above its quota.
+// defragmentAbove defragments the next of the members whose database file is too large for the quota, although their
+// data would fit. It returns a sentence for the status.
 func defragmentAbove(w *planner.Planner, above []state.Member) string {
 	c := w.Cluster
 	var rested []state.Member
@@ -155,7 +157,7 @@ func defragmentAbove(w *planner.Planner, above []state.Member) string {
 			return m.Name + " can be defragmented once its volume is larger: " + largerVolumesAdvice(c).String()
 		}
 		freed := m.Defragmentation.Err == "" && state.Percent(m.Probe.DBSize-dataSize(c, m), m.Quota()) > 0
-		if freed || !endedWithin(c, m.Defragmentation, operationRetry) || beforeCompaction(c, m) {
+		if freed || !endedWithin(c, m.Defragmentation, operationRetry) || defragmentedBeforeCompaction(c, m) {
 			rested = append(rested, m)
 		}
 	}
@@ -175,7 +177,7 @@ const (
 )
 
 // compactHistory drops history. Invariant: the spec permits it; only what was overwritten or deleted, and is older than
-// the revisions to keep, is lost. Whether that is still so is looked at live.
+// the revisions to keep, is lost. That is checked again on a live observation just before the step.
 func compactHistory(w *planner.Planner, full []state.Member) string {
 	c := w.Cluster
 	last, rest := c.Etcd.Compaction, compactionRest
@@ -201,7 +203,7 @@ func compactHistory(w *planner.Planner, full []state.Member) string {
 }
 
 // askForSpace reports what an administrator can do when the operator is not allowed to act, or its actions do not help.
-// It returns a short form.
+// It returns a short form of that advice for the status message.
 func askForSpace(w *planner.Planner, full []state.Member, why string) string {
 	c := w.Cluster
 	todo := []reasons.Action{reasons.DeleteAndCompact}
@@ -221,8 +223,8 @@ func askForSpace(w *planner.Planner, full []state.Member, why string) string {
 	return reasons.Either(append(todo, largerQuotaAdvice(c)...)...).String() + why
 }
 
-// aboveQuota are the members whose database file takes too much of their quota for the alarm to be disarmed.
-func aboveQuota(c *state.Cluster) []state.Member {
+// membersAboveQuota are the members whose database file takes too much of their quota for the alarm to be disarmed.
+func membersAboveQuota(c *state.Cluster) []state.Member {
 	return c.MembersWith(func(m state.Member) bool {
 		return m.Probe.Answered && (m.Quota() == 0 || state.Percent(m.Probe.DBSize, m.Quota()) >= sizing.HighPercent)
 	})
@@ -255,7 +257,7 @@ func silentMembers(c *state.Cluster) string {
 	}))
 }
 
-func belowWantedQuota(c *state.Cluster) []state.Member {
+func membersBelowWantedQuota(c *state.Cluster) []state.Member {
 	return c.MembersWith(func(m state.Member) bool {
 		return !m.Learner && m.Pod != nil && m.Pod.Quota > 0 && m.Pod.Quota < sizing.StartingQuota(c)
 	})

@@ -19,10 +19,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// HoldQuotaEdit holds back an edit of the quota that would have etcd refuse all writes, or fill a volume. The alarm
-// NOSPACE that one member raises is the whole cluster's (server/etcdserver/apply, "applierV3Capped"), so a quota below
-// the database of any member reaches none; see sizing.StartingQuota. What fits once the file is defragmented is
-// defragmented first.
+// HoldQuotaEdit holds back an edit of the quota that would have etcd refuse all writes, or fill a volume. A NOSPACE
+// alarm from one member stops writes on all (server/etcdserver/apply, "applierV3Capped"), so no member gets a quota
+// that any member's database exceeds; see sizing.StartingQuota. If the data would fit after a defragmentation, the
+// members are defragmented first.
 func HoldQuotaEdit(w *planner.Planner) {
 	c := w.Cluster
 	held := c.MembersWith(func(m state.Member) bool { return drift.QuotaOnHold(c, m) })
@@ -108,7 +108,8 @@ func defragmentForQuota(w *planner.Planner, above []state.Member) (what string, 
 	return "database files will be defragmented first: " + names, reasons.NoAction
 }
 
-// spaceAction lists these ways to make room and those to a larger quota, with the commands that they need.
+// spaceAction returns the advice for a full database: the actions in todo, the ways to get a larger quota, and the
+// commands that they need.
 func spaceAction(c *state.Cluster, todo []reasons.Action) reasons.Action {
 	name := c.Object.Name + " -n " + c.Object.Namespace
 	return reasons.FindWhatFillsDatabase.With(reasons.Either(append(todo, largerQuotaAdvice(c)...)...), name)

@@ -55,8 +55,8 @@ func leftBehind(c *state.Cluster, v state.Volume) bool {
 	return c.ActiveReseed().Kind() == state.KindQuorumLoss && v.Token != c.ActiveReseed().To
 }
 
-// automaticGrowth is the growth that is due. There is none while volumes are still being expanded. Growth that is
-// needed but not allowed is reported.
+// automaticGrowth returns the expansion that the volumes need now, and that storage.maxSize allows. There is none while
+// volumes are still being expanded. Growth that is needed but not allowed is reported.
 func automaticGrowth(w *planner.Planner, size int64) growth {
 	c := w.Cluster
 	if sizing.VolumesGrowing(c) {
@@ -137,8 +137,8 @@ func reportFailedGrowth(w *planner.Planner, retried, failed, inUse []string) {
 	}
 }
 
-// recordSizeInSpec records a larger size in the spec also where the volumes have it already, and on volumes of a former
-// release.
+// recordSizeInSpec records storage.size on the PVCs that have recorded a smaller size or none, although they need no
+// expansion. That includes PVCs from an earlier operator release.
 func recordSizeInSpec(w *planner.Planner) {
 	for _, v := range volumes.InUse(w.Cluster) {
 		if v.SizeInSpec < volumes.SpecSize(w.Cluster) {

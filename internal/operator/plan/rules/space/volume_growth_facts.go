@@ -24,7 +24,7 @@ func largerVolumesAdvice(c *state.Cluster) reasons.Action {
 	return advice
 }
 
-// growth is an automatic growth that is due; without a reason there is none.
+// growth is an automatic expansion of the volumes. None is due if why is empty.
 type growth struct {
 	to   int64
 	why  string
@@ -33,7 +33,7 @@ type growth struct {
 	stuck bool
 }
 
-// dueGrowth reports whether the volumes, all of which have or get the size, have to grow beyond it.
+// dueGrowth returns the expansion that the volumes need beyond size, which all of them have or are about to get.
 func dueGrowth(c *state.Cluster, size int64) growth {
 	g, limit := growth{to: size}, volumes.MaxSize(c)
 	quota := func(size int64) int64 { return member.QuotaBackendBytes(c.Object, size) }
@@ -73,9 +73,9 @@ func growthOverdue(c *state.Cluster) bool {
 	return !since.IsZero() && c.Now.Sub(since) >= reasons.GrowthRetried.GracePeriod
 }
 
-// hasRoomFor reports whether volumes of the size have room for a database file of the given size. The log counts for
-// more on small volumes, but not while members that an earlier release started are running, because an operator upgrade
-// would then restart them.
+// hasRoomFor reports whether volumes of the size have room for a database file of the given size. The write-ahead log
+// gets a larger share of a small volume, but not while members that an earlier operator release started are running,
+// because an operator upgrade would then restart them.
 func hasRoomFor(c *state.Cluster, file, volumeSize int64) bool {
 	if volumeSize < member.SmallestVolume && slices.ContainsFunc(c.Members, logOutgrows(c)) {
 		return file < volumeSize/5*3
@@ -83,8 +83,8 @@ func hasRoomFor(c *state.Cluster, file, volumeSize int64) bool {
 	return file < sizing.RoomBesideLog(volumeSize)
 }
 
-// logOutgrows reports whether a member's log may exceed its reserved space until it restarts, because an earlier
-// release started it.
+// logOutgrows returns a predicate for members whose write-ahead log may exceed its reserved space until they restart,
+// because an earlier operator release started them.
 func logOutgrows(c *state.Cluster) func(state.Member) bool {
 	next := member.LogLimit(c.Object, sizing.SmallestVolumeSize(c))
 	return func(m state.Member) bool {

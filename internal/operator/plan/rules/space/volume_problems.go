@@ -47,8 +47,8 @@ func awaitsResizer(v state.Volume) bool {
 	return v.Growing() && v.Growth.Waiting == "" && !v.Growth.Failed
 }
 
-// reportMissingResizer asks for new volumes once the grace period is over, because a request cannot be lowered to the
-// capacity again. It names one member at a time.
+// reportMissingResizer reports PVCs whose expansion no resizer has taken up. After a grace period it advises replacing
+// the members, because a PVC's request cannot be lowered to its capacity again. It names one member at a time.
 func reportMissingResizer(w *planner.Planner) {
 	c := w.Cluster
 	waiting := c.MembersWith(func(m state.Member) bool {

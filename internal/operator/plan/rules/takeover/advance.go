@@ -18,17 +18,20 @@ import (
 )
 
 const (
-	// sourcePoll is how often the source is asked during a takeover. No event signals the fence or a change of users.
+	// sourcePoll is how often the old etcd (the source) is polled during a takeover. No event signals that its writes are
+	// stopped, or that its users have changed.
 	sourcePoll = time.Second
 	// drainTime is how long a stopping etcd may serve its open streams after it has begun to refuse connections: 7 s
 	// (etcd server/embed/etcd.go, Close), and a margin.
 	drainTime = 10 * time.Second
-	// unconditional is the class of steps that end a pause. No earlier rule can forbid them.
+	// unconditional is the class of the steps that end the pause of writes during a takeover or a rollback. No earlier
+	// rule can forbid them.
 	unconditional planner.Class = 0
 )
 
-// planTakeoverStep plans the next step of a takeover: trial copy, consent, fence and copy, and the switch once the
-// source is silent.
+// planTakeoverStep plans the next step of a takeover. In order: a trial copy of the old etcd (the source); the user's
+// approval; an alarm that stops the source's writes (the fence); the final copy; and, once the source no longer
+// answers, the switch to the new cluster.
 func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 	c, t := w.Cluster, r.Takeover
 	if t.Trial == nil {
@@ -54,7 +57,8 @@ func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 	w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID()}, v1alpha1.ReasonTakingOver, why)
 }
 
-// tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
+// tryCopy makes the trial copy, which only reads the old etcd, and then waits for the user's approval in
+// spec.adopt.takeOver.
 func tryCopy(w *planner.Planner, r *state.Reseed) {
 	c, source, s := w.Cluster, takeovers.SourceOf(w.Cluster), r.SeedPod
 	switch {
@@ -81,7 +85,8 @@ func tryCopy(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// awaitConsent begins the takeover once everything that can be checked without a fence is in order.
+// awaitConsent begins the takeover once the user has approved it, and everything that can be checked without stopping
+// the old etcd's writes is in order.
 func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	c, id := w.Cluster, metadata.FormatID(trial.ClusterID)
 	if why, do := takeovers.WhyUnfit(c, trial.SourceReport); why != "" {
@@ -106,7 +111,7 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	}
 	why, do := takeovers.NotReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
-	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
+	// Invariant: writes are stopped only if the cluster that answered has the ID in spec.adopt.takeOver.
 	case consent != nil && !takeovers.ConsentsTo(c, trial):
 		refuseTakeover(w, reasons.TakeoverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at "+
 			"spec.adopt.endpoints has the ID %s", *consent, id), reasons.CheckSourceEndpoints)
@@ -124,7 +129,7 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	}
 }
 
-// askForConsent reports the trial copy, and names its warnings.
+// askForConsent reports the successful trial copy with its warnings, and asks the user to approve the takeover.
 func askForConsent(w *planner.Planner, t *state.Trial) {
 	c, pause := w.Cluster, takeovers.ExpectedPause(t)
 	do := reasons.TakeOver.With(takeovers.AdoptCommand(c), t.ClusterID)
@@ -139,7 +144,8 @@ func refuseTakeover(w *planner.Planner, cause *reasons.Cause, why string, do rea
 	w.Report(cause.With(seeding.TakeoverRefusedPrefix + why).Do(do).Blocking(planner.Everything).Brief())
 }
 
-// copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
+// copyBehindFence runs the Pod that stops the old etcd's writes with an alarm (the fence) and then takes the final
+// copy. It records each of those results.
 func copyBehindFence(w *planner.Planner, r *state.Reseed) {
 	c, s := w.Cluster, r.SeedPod
 	if a := takeovers.SourceOf(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
@@ -148,7 +154,8 @@ func copyBehindFence(w *planner.Planner, r *state.Reseed) {
 	switch {
 	case s == nil || s.Report == nil || !r.HasVolume():
 		seeding.SeedVolume(w, r)
-	// Invariant: only a copy that was taken behind the fence becomes the cluster's data, never a trial.
+	// Invariant: only a copy that was taken while the source's writes were stopped becomes the cluster's data, never a
+	// trial.
 	case s.Report.Source == nil || !s.Report.Source.Fenced:
 		if !s.Terminating {
 			w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
@@ -163,7 +170,8 @@ func copyBehindFence(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// awaitSilence reports whether a member of the source may still serve clients, and says what is being waited for.
+// awaitSilence reports whether a member of the old etcd may still serve clients, and puts what the takeover is waiting
+// for in the status.
 func awaitSilence(w *planner.Planner, r *state.Reseed) bool {
 	c, source := w.Cluster, takeovers.SourceOf(w.Cluster)
 	switch silent := source.SilentSince; {
@@ -172,7 +180,7 @@ func awaitSilence(w *planner.Planner, r *state.Reseed) bool {
 	case len(source.Unproven) == 0:
 		return false // this operator has held a watch on every member, and has seen each of them end
 	case silent.After(c.PauseDeadline(r)):
-		// Invariant: an operator that missed the end of the pause does not assume that the fence stayed.
+		// Invariant: an operator that missed the end of the pause does not assume that the source's writes stayed stopped.
 		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
 		w.Report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
 			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
@@ -186,7 +194,8 @@ func awaitSilence(w *planner.Planner, r *state.Reseed) bool {
 	return true
 }
 
-// awaitDrain waits for streams that a stopping source may still serve, and that this operator could not join.
+// awaitDrain reports a wait for the open client streams that the stopping old etcd may still serve. The operator has
+// restarted, so it has no stream of its own whose end it could see.
 func awaitDrain(w *planner.Planner) {
 	w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
 		fmt.Sprintf("the source refuses connections, but may serve open ones for up to %s", drainTime)).
@@ -201,8 +210,9 @@ func askToStop(w *planner.Planner, deadline time.Time, otherwise string) {
 		Blocking(planner.Everything).Brief())
 }
 
-// holdFirstMember keeps the first member from serving while the source is still stopping, or has come back since
-// the switch. The member then gets no Pod, or its etcd waits for the holder's lock.
+// holdFirstMember keeps the new cluster's first member from serving while the old etcd is still stopping, or has come
+// back since the switch. The member then gets no Pod, or its etcd waits for the database lock that a helper Pod (the
+// holder) keeps.
 // Invariant: no new member serves while an old one answers.
 func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 	switch c := w.Cluster; {
@@ -227,8 +237,9 @@ func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 	w.End()
 }
 
-// undoTakeover cleans up after a canceled takeover: the Pod and the fence, and the rest once the consent is gone. Until
-// then the record keeps the same consent from fencing the source again.
+// undoTakeover cleans up after a canceled takeover. It deletes the copying Pod, and lifts the alarm that stops the old
+// etcd's writes (the fence). The volume and the record stay until the user removes spec.adopt.takeOver, because the
+// record keeps that same approval from stopping the writes again.
 func undoTakeover(w *planner.Planner, r *state.Reseed) {
 	t, source := r.Takeover, takeovers.SourceOf(w.Cluster)
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
@@ -249,7 +260,7 @@ func undoTakeover(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// discardCopy deletes the volume and the record of a canceled takeover, once the user has removed the consent.
+// discardCopy deletes the volume and the record of a canceled takeover, once the user has removed spec.adopt.takeOver.
 func discardCopy(w *planner.Planner, r *state.Reseed) {
 	c, t, answer := w.Cluster, r.Takeover, takeovers.SourceOf(w.Cluster).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
@@ -257,8 +268,9 @@ func discardCopy(w *planner.Planner, r *state.Reseed) {
 	switch final := r.HasVolume() && t.Copy != nil; {
 	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
 	case final && (!t.Intact || answer == nil || answer.Revision < t.Copy.Revision):
-		keepCopy(w, r)
-	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
+		reportKeptCopy(w, r)
+	// Invariant: the copy is deleted only once the user has removed the approval, because a stop of the source may still
+	// be under way.
 	case takeovers.ConsentsTo(c, t.Trial):
 		w.Report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
 			Suggest(takeovers.ReviewAdvice(t.Trial)).Do(reasons.RetryTakeover.With(takeovers.RetryCommand(c))).
@@ -273,8 +285,9 @@ func discardCopy(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
-func keepCopy(w *planner.Planner, r *state.Reseed) {
+// reportKeptCopy reports that the final copy of a canceled takeover is kept, until an administrator has checked that
+// the old etcd lost no data. The alarm that stopped its writes may have been lifted by hand.
+func reportKeptCopy(w *planner.Planner, r *state.Reseed) {
 	w.Report(reasons.CopyKept.With("the takeover was canceled (" + r.Takeover.Canceled + ")").
 		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
 			r.Volume.Name + " is kept").
@@ -282,7 +295,8 @@ func keepCopy(w *planner.Planner, r *state.Reseed) {
 		Blocking(planner.Everything).Brief())
 }
 
-// ReportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the evaluation.
+// ReportUnattendedFence warns that the old etcd of a takeover may keep rejecting writes beyond spec.adopt.maxPause,
+// because an earlier rule has ended the evaluation before Advance could finish or cancel the takeover.
 func ReportUnattendedFence(w *planner.Planner) {
 	r, blockers := w.Cluster.Takeover(), w.Blockers()
 	if w.FenceAttended || r == nil || r.Takeover.Trial == nil || r.Takeover.Lifted || w.Cluster.Formed() ||

@@ -14,8 +14,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// RollBack returns to the source after the switch: the source responds with its fence, the members stop, the cluster is
-// given up, and the fence is lifted. Until it is given up, removing spec.adopt.rollBack keeps or starts the members.
+// RollBack returns to the old etcd (the source) after a takeover. In order: the source responds, still with the alarm
+// that stops its writes (the fence); the members stop; the new cluster is recorded as given up; and the fence is
+// lifted. Until the cluster is given up, removing spec.adopt.rollBack keeps or starts the members.
 // Invariant: the source and the cluster never both accept writes. The fence is lifted only when no member has a Pod,
 // and the record says that none ever starts again.
 func RollBack(w *planner.Planner) {
@@ -42,7 +43,8 @@ func RollBack(w *planner.Planner) {
 	}
 }
 
-// refuseWithoutRecord starts no member, because the lost record may have said that the source accepts writes again.
+// refuseWithoutRecord refuses a rollback if the takeover's record is lost. No member is started, because that record
+// may have said that the old etcd accepts writes again.
 func refuseWithoutRecord(w *planner.Planner) {
 	w.Report(reasons.TakeoverRefused.With("no member is started: spec.adopt.rollBack is set, but there is no record of " +
 		"a takeover, so the source may be accepting writes").
@@ -50,17 +52,18 @@ func refuseWithoutRecord(w *planner.Planner) {
 	w.End()
 }
 
-// awaitReturn leaves the members to the other rules until the source has shown that it can take over again.
+// awaitReturn waits until the old etcd responds with its data, and records that. Until then, the other rules keep the
+// members running.
 func awaitReturn(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
 	switch a := takeovers.SourceOf(w.Cluster).Answer; {
 	case a == nil:
-		w.Report(askToStart(w.Cluster, reasons.StartSource).Blocking())
-	case hasItsData(a, r):
+		w.Report(startSourceProblem(w.Cluster, reasons.StartSource).Blocking())
+	case sourceHasItsData(a, r):
 		w.Propose(unconditional, steps.RecordReturn{Record: r.Object}, v1alpha1.ReasonRollingBack,
 			"the source responds with its data")
 	default:
-		w.Report(withoutItsData(r, "no member is stopped, and clients may be writing to two clusters").Blocking())
+		w.Report(sourceLacksDataProblem(r, "no member is stopped, and clients may be writing to two clusters").Blocking())
 	}
 }
 
@@ -89,44 +92,46 @@ func stopForRollBack(w *planner.Planner) bool {
 	return len(waiting) > 0
 }
 
-// resumeSource gives the cluster up once its members have stopped, and lifts the fence.
+// resumeSource lets the old etcd accept writes again, after it has recorded that the stopped members of the new cluster
+// never start again.
 func resumeSource(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
 	switch a := takeovers.SourceOf(w.Cluster).Answer; {
 	case a == nil:
-		w.Report(askToStart(w.Cluster, reasons.SourceLost).Blocking(planner.Everything))
+		w.Report(startSourceProblem(w.Cluster, reasons.SourceLost).Blocking(planner.Everything))
 	case r.Takeover.RolledBack:
 		w.Propose(unconditional, steps.ResumeSource{Record: r.Object}, v1alpha1.ReasonRollingBack,
 			"no member of this cluster starts again")
-	case hasItsData(a, r):
+	case sourceHasItsData(a, r):
 		w.Propose(unconditional, steps.RecordRollBack{Record: r.Object}, v1alpha1.ReasonRollingBack,
 			"all members have stopped, and the source responds with its data")
 	default:
-		w.Report(withoutItsData(r, "the members stay stopped").Blocking(planner.Everything))
+		w.Report(sourceLacksDataProblem(r, "the members stay stopped").Blocking(planner.Everything))
 	}
 }
 
-// hasItsData reports whether the source has everything up to the fence.
+// sourceHasItsData reports whether the old etcd still has the takeover's alarm (the fence), and every revision that was
+// copied.
 // Invariant: the cluster is given up only for a source that proves with the fence that it still has its data.
-func hasItsData(a *state.SourceAnswer, r *state.Reseed) bool {
+func sourceHasItsData(a *state.SourceAnswer, r *state.Reseed) bool {
 	return a.Fenced && a.Revision >= r.Takeover.Copy.Revision
 }
 
-func askToStart(c *state.Cluster, cause *reasons.Cause) reasons.Problem {
+func startSourceProblem(c *state.Cluster, cause *reasons.Cause) reasons.Problem {
 	source := takeovers.SourceOf(c)
 	return cause.With(cmp.Or(source.Problem, source.Err)).
-		Do(orCancel(c, reasons.StartSourceForRollback.With(takeovers.RollBackCommand(c)))).Brief()
+		Do(withCancelAdvice(c, reasons.StartSourceForRollback.With(takeovers.RollBackCommand(c)))).Brief()
 }
 
-// orCancel adds how to cancel the rollback, unless it is too late for that.
-func orCancel(c *state.Cluster, do reasons.Action) reasons.Action {
+// withCancelAdvice adds how to cancel the rollback, unless it is too late for that.
+func withCancelAdvice(c *state.Cluster, do reasons.Action) reasons.Action {
 	if c.Takeover().Takeover.RolledBack {
 		return do
 	}
 	return do.And(reasons.CancelRollback.With(takeovers.CancelRollBackCommand(c)))
 }
 
-func withoutItsData(r *state.Reseed, meanwhile string) reasons.Problem {
+func sourceLacksDataProblem(r *state.Reseed, meanwhile string) reasons.Problem {
 	return reasons.TakeoverRefused.With(fmt.Sprintf("%s: the source responds without the fence or without revision %d, "+
 		"so it may have lost its data", meanwhile, r.Takeover.Copy.Revision)).
 		Do(reasons.CheckSourceAfterRollback).Brief()
@@ -148,5 +153,5 @@ func ReportOverdueRollBack(w *planner.Planner) {
 		w.WakeAfter(left)
 		return
 	}
-	w.Report(reasons.RollBackOverdue.With(c.MaxPause().String()).Do(orCancel(c, reasons.RollBackOverdue.Action)))
+	w.Report(reasons.RollBackOverdue.With(c.MaxPause().String()).Do(withCancelAdvice(c, reasons.RollBackOverdue.Action)))
 }

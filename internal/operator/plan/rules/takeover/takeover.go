@@ -1,4 +1,5 @@
-// Package takeover copies a running etcd into a new cluster (spec.adopt), and rolls that back.
+// Package takeover copies a running etcd into a new cluster (spec.adopt), and rolls that back. The running etcd is
+// called the source, and the alarm that stops its writes during the copy is the fence.
 package takeover
 
 import (
@@ -33,8 +34,8 @@ func Begin(w *planner.Planner) {
 	}
 }
 
-// Advance carries out a recorded takeover, or undoes a canceled one. Unlike other reseeds, a takeover has no
-// old members of its own, and waits for the source to stop instead.
+// Advance carries out a recorded takeover, or undoes a canceled one. Unlike a restore or a recovery, a takeover has no
+// old members to stop, and waits for the user to stop the old etcd instead.
 func Advance(w *planner.Planner) {
 	switch r, takeover := w.Cluster.ActiveReseed(), w.Cluster.Takeover(); {
 	case w.Cluster.IsTakeoverCanceled(takeover):

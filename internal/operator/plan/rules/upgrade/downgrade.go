@@ -20,8 +20,8 @@ import (
 // every member converts its data. Then the members get the older binary, one at a time. No member can join while it is
 // enabled, so it is canceled before one is added.
 
-// ManageDowngrade enables and cancels etcd's downgrade. Invariant: it is enabled only while every member is healthy and
-// none needs to be added, and is canceled before one is.
+// ManageDowngrade enables and cancels etcd's downgrade. Invariant: the downgrade is enabled only while every member is
+// healthy and none needs to be added, and is canceled before a member is added.
 func ManageDowngrade(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Formed() || !c.Etcd.Listed {
@@ -73,8 +73,8 @@ func whyJoinNeeded(c *state.Cluster) string {
 	return ""
 }
 
-// forceSnapshots makes all members save a snapshot before an upgrade that needs it. It reports whether that is in
-// progress.
+// forceSnapshots makes all members save a raft snapshot before an upgrade to a version that cannot read the log entries
+// of etcd 3.5. Enabling a downgrade is what makes etcd save one. It reports whether that is in progress.
 func forceSnapshots(w *planner.Planner) bool {
 	c := w.Cluster
 	name := versions.MemberWithOldLog(c)
@@ -99,8 +99,8 @@ func forceSnapshots(w *planner.Planner) bool {
 	return true
 }
 
-// forgetSnapshots clears the record of saved snapshots if the spec asks for the minor version whose log entries later
-// ones cannot read.
+// forgetSnapshots clears the record that the members have saved raft snapshots, if the spec asks for etcd 3.5 again.
+// That version writes new log entries that a later upgrade cannot read.
 func forgetSnapshots(w *planner.Planner) {
 	if releases.Older(w.Cluster.Version(), versions.SnapshotMinor) && versions.LogsSaved(w.Cluster) {
 		w.Ensure(steps.RecordSnapshots{})
@@ -114,9 +114,9 @@ func allAtClusterVersion(c *state.Cluster) bool {
 	})
 }
 
-// allConverted reports whether every member reports data of the minor. etcd saves a snapshot at the end of the same
-// apply that lowers it (server/etcdserver/server.go, forceDiskSnapshot): what follows has to wait for a later entry,
-// such as the end of the downgrade, to show at every member.
+// allConverted reports whether every member reports that its data has the storage version minor. etcd saves a snapshot
+// at the end of the same apply that lowers the storage version (server/etcdserver/server.go, forceDiskSnapshot). So
+// whatever relies on the snapshot must wait until every member shows a later entry, such as the end of the downgrade.
 func allConverted(c *state.Cluster, minor string) bool {
 	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return !c.Answers(m) || releases.Minor(m.Probe.StorageVersion) != minor

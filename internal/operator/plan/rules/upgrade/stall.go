@@ -15,7 +15,8 @@ import (
 const (
 	// versionPatience is how long a leader gets to decide the cluster version. It tries every 4 s.
 	versionPatience = 30 * time.Second
-	// versionTransfers is how many other leaders are tried. After that, the deadline asks for an administrator.
+	// versionTransfers is how many other leaders are tried. After that, deadline.ReportNoProgress asks for an
+	// administrator.
 	versionTransfers = 2
 )
 

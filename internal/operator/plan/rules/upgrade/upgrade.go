@@ -21,7 +21,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// ReportVersionEdit says why the wanted version does not reach the members, when its minor is another than theirs.
+// ReportVersionEdit says why the members do not get the desired etcd version yet, if that is another minor version than
+// they run. It also records the version that they have settled on.
 func ReportVersionEdit(w *planner.Planner) {
 	c := w.Cluster
 	if settleVersion(w) && c.Object.Spec.Version == nil {
@@ -61,7 +62,8 @@ func reportOtherReleases(w *planner.Planner) {
 }
 
 // reportCrashingVersion says how to fix a member that may be crashing because of its release, when the desired version
-// is a different minor version and cannot be applied: there is no quorum, or the member has not run with its own yet.
+// is a different minor version and cannot be applied: there is no quorum, or the member has not run with its current
+// version yet.
 func reportCrashingVersion(w *planner.Planner) {
 	wanted, until := w.Cluster.Version(), "the cluster has quorum"
 	if w.Cluster.Etcd.Listed {
@@ -96,8 +98,9 @@ func settleVersion(w *planner.Planner) bool {
 	return true
 }
 
-// settledVersion is the version that all members run, once the cluster version has followed; of several releases of a
-// minor that is new to the cluster the wanted one, or else the newest. Empty while they change.
+// settledVersion returns the etcd version that all members run, once etcd's cluster version has followed. If they run
+// several releases of a minor version that is new to the cluster, it returns the desired release, or else the newest.
+// It is empty while the members are still changing.
 func settledVersion(c *state.Cluster) string {
 	newest := ""
 	for _, m := range c.Members {
@@ -122,9 +125,9 @@ func settledVersion(c *state.Cluster) string {
 	return newest
 }
 
-// tooOld reports whether the Pod's etcd exited because it is older than its data. The log may still be from the version
-// that the Pod had before (server/etcdserver/version/downgrade.go, server/storage/schema/schema.go).
-func tooOld(p state.Pod) bool {
+// exitedAsTooOld reports whether the Pod's etcd exited because it is older than its data. The log may still be from the
+// version that the Pod had before (server/etcdserver/version/downgrade.go, server/storage/schema/schema.go).
+func exitedAsTooOld(p state.Pod) bool {
 	if p.LastExit == nil {
 		return false
 	}
@@ -138,14 +141,14 @@ func tooOld(p state.Pod) bool {
 		strings.Contains(words, `version \"`+minor+`.0\" is not supported`)
 }
 
-// correctVersion lets a member restart that was reverted too far, because an upgrade had completed unobserved. Its etcd
-// reports that itself.
+// correctVersion handles a member that was reverted to an etcd version that is too old for its data, because an upgrade
+// had completed unobserved. The member's log shows that. The member gets the later version back if the spec allows it.
 func correctVersion(w *planner.Planner) {
 	c := w.Cluster
 	wanted := c.Version()
 	for _, m := range c.Members {
 		p := m.Pod
-		if p == nil || p.Running || !tooOld(*p) {
+		if p == nil || p.Running || !exitedAsTooOld(*p) {
 			continue
 		}
 		switch later := releases.NextMinor(p.Version); {
