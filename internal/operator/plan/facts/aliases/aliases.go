@@ -23,7 +23,8 @@ func MayRoute(c *state.Cluster, a state.Alias) bool {
 	return len(a.Ports) > 0 && ((!a.Foreign && c.Formed()) || c.TookOver() || HasSlice(c, a))
 }
 
-// ManagerDanger says why the Pod names of an alias are not carried.
+// ManagerDanger says why the Pod DNS names below an alias Service are not published: whatever managed the old etcd,
+// such as a Helm hook or another operator, could use the names to remove this cluster's members.
 func ManagerDanger(a state.Alias) string {
 	m := a.Manager
 	who := map[state.ManagerKind]string{
@@ -49,8 +50,9 @@ func ManagerAdvice(c *state.Cluster, a state.Alias) reasons.Action {
 	}
 }
 
-// DNSProbe is a Pod name that is published like those of the aliases until the consent, for the trial Pod to resolve.
-// The list is empty if there is none.
+// DNSProbe returns a test alias whose Pod DNS name is published in the same way as those of the real aliases. The Pod
+// that makes a takeover's trial copy resolves the name, to check that such names work in this Kubernetes cluster. The
+// list is empty if no trial needs the alias.
 func DNSProbe(c *state.Cluster) []state.Alias {
 	r := c.ActiveReseed()
 	if r.Kind() != state.KindTakeover || r.Takeover.Trial != nil || len(certs.Aliases(c.Object)) == 0 ||
@@ -67,7 +69,8 @@ func DNSProbe(c *state.Cluster) []state.Alias {
 	return []state.Alias{a}
 }
 
-// AwaitsDNSProbe reports whether the trial Pod would not find the DNS probe yet.
+// AwaitsDNSProbe reports whether the trial Pod must wait, because the test alias (see DNSProbe) has no EndpointSlice
+// yet.
 func AwaitsDNSProbe(c *state.Cluster) bool {
 	return len(certs.Aliases(c.Object)) > 0 && !slices.Contains(c.AliasSlices, metadata.DNSProbeServiceName(c.Object.Name))
 }

@@ -16,7 +16,8 @@ import (
 // Admission often treats the update of a Pod differently from its creation: it may rewrite images or add pull Secrets
 // only in new Pods, or deny only updates. A change that fails in place is then made with a new Pod.
 
-// imageRefused reports whether only a new Pod can get the image of this version.
+// imageRefused reports whether admission has refused to patch the member's Pod to the image of this version, and a new
+// Pod could get the image instead.
 func imageRefused(c *state.Cluster, m state.Member, version string) bool {
 	return m.Pod.ImageRefused == member.Image(c, version) && survivesNewPod(c, m, version)
 }
@@ -27,8 +28,8 @@ func survivesNewPod(c *state.Cluster, m state.Member, version string) bool {
 	return !c.Ephemeral() || releases.Minor(version) == releases.Minor(m.Pod.Version)
 }
 
-// LaunchInNewPod is how the member would start in a new Pod with this version, or with its own if that is empty. It is
-// false if a new Pod is no alternative to a change in place.
+// LaunchInNewPod returns how the named member would start in a new Pod with this etcd version, or with its current
+// version if version is empty. The second result is false if a new Pod is no alternative to a change in place.
 func LaunchInNewPod(c *state.Cluster, member, version string) (steps.Launch, bool) {
 	for _, m := range c.Members {
 		if m.Name != member || m.Pod == nil || m.Health != state.Healthy {
@@ -48,7 +49,7 @@ func LaunchInNewPod(c *state.Cluster, member, version string) (steps.Launch, boo
 var cannotCreate = []string{"ErrImage", "ImagePullBackOff", "ImageInspectError", "InvalidImageName", "CreateContainer"}
 
 // StuckAfterPatch reports whether the container cannot be created since its image was changed in place, and a new Pod
-// could replace this one. The new Pod was never patched, so an image that is really missing causes no loop.
+// could replace the member's Pod. The new Pod was never patched, so an image that is really missing causes no loop.
 // Invariant: the data is on a volume, and the member is already down.
 func StuckAfterPatch(c *state.Cluster, m state.Member) bool {
 	waits := func(reason string) bool { return strings.HasPrefix(m.Pod.Waiting, reason) }

@@ -13,7 +13,8 @@ import (
 // fixed list know only the low names, so those members move back, which takes room for one more member. Lack of room
 // may be why the user scaled down. So the move back is no Need: it comes last, and gives way to everything else.
 
-// MovesBack reports whether the move back is the only change of the membership that is left.
+// MovesBack reports whether the only membership change left is to move a member that a scale-down left with a high
+// ordinal (such as demo-4 with 3 replicas) to a free lower ordinal.
 func MovesBack(c *state.Cluster) bool {
 	if !c.Etcd.Listed || !hasHighSurvivor(c) || c.VoterCount() != c.Replicas() {
 		return false
@@ -26,14 +27,16 @@ func hasHighSurvivor(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.ScaledDown() && health.MustMoveDown(c, m) })
 }
 
-// hasLowSlot reports whether a slot below spec.replicas is vacant, or a learner is taking it.
+// hasLowSlot reports whether a member ordinal (slot) below spec.replicas is unused, or is held by a learner that is
+// still joining.
 func hasLowSlot(c *state.Cluster) bool {
 	l := c.Learner()
 	_, vacant := VacantSlot(c)
 	return vacant || (l != nil && l.Slot < c.Replicas())
 }
 
-// AwaitsNode reports whether the member is the learner of a move back, and has no node.
+// AwaitsNode reports whether the member is a learner that joins to replace a member with a high ordinal (see
+// MovesBack), and has no scheduled Pod yet.
 func AwaitsNode(c *state.Cluster, m state.Member) bool {
 	return m.Learner && (m.Pod == nil || m.Pod.Node == "") && MovesBack(c)
 }
@@ -41,14 +44,16 @@ func AwaitsNode(c *state.Cluster, m state.Member) bool {
 // SchedulingTime is how long a Pod may wait for its node and its volume before it counts as lacking room.
 const SchedulingTime = 30 * time.Second
 
-// LacksRoom reports whether that learner's Pod has waited for longer. It stays, because an autoscaler adds a node only
-// for a pending Pod, but nothing waits for it. A large clock skew relative to Kubernetes shortens the wait.
+// LacksRoom reports whether the member is a learner that joins to replace a member with a high ordinal, and its Pod has
+// been unscheduled for SchedulingTime. The Pod stays, because an autoscaler adds a node only for a pending Pod, but no
+// other change waits for the learner. A large clock skew relative to Kubernetes shortens the wait.
 func LacksRoom(c *state.Cluster, m state.Member) bool {
 	return AwaitsNode(c, m) && m.Pod != nil && c.Now.Sub(m.Pod.Created).Abs() >= SchedulingTime
 }
 
-// JoinsWithoutQuorum reports whether the member is that learner, while etcd cannot list its members. It can neither
-// join nor be removed then. Invariant: it is no voter, because a learner is sealed before its promotion.
+// JoinsWithoutQuorum reports whether the member was joining to replace a member with a high ordinal when etcd stopped
+// listing its members. The member can neither join nor be removed then. Invariant: the member is no voter, because a
+// learner is recorded as started (sealed) before its promotion.
 func JoinsWithoutQuorum(c *state.Cluster, m state.Member) bool {
 	return !c.Etcd.Listed && m.Volume != nil && m.NeverAnswered() && hasHighSurvivor(c) && !launch.IsBootstrapMember(c, m)
 }

@@ -25,23 +25,24 @@ type treatment int
 const (
 	// Untouched means that nothing has to change.
 	Untouched treatment = iota
-	// Patched means that its container is restarted with another image, in its Pod.
+	// Patched means that the member's container is restarted with another image, in the same Pod.
 	Patched
-	// Recreated means that its Pod is recreated on its volume.
+	// Recreated means that the member's Pod is recreated on the same volume.
 	Recreated
-	// Relocated means that a new member takes its place; see relocation.go.
+	// Relocated means that a new member with new storage joins, and the old member is then removed; see relocation.go.
 	Relocated
 )
 
 // Need is a change that a voter has to undergo.
 type Need struct {
 	Treatment treatment
-	// Activity is a reason of the API, and why a sentence part.
+	// Activity is the condition reason that the status shows during the change. Why is a clause for its message, such as
+	// "its image changed".
 	Activity, Why string
-	// RestoresReach means that the change also makes the member reachable again, so it does not wait for the member's
-	// health.
+	// RestoresReach means that the change also makes the member reachable again, so the change does not wait for the
+	// member's health.
 	RestoresReach bool
-	// ChangesPeerURL means that etcd must list the member with https before it is restarted.
+	// ChangesPeerURL means that etcd must list the member with an https peer URL before the member is restarted.
 	ChangesPeerURL bool
 }
 
@@ -50,7 +51,8 @@ var changeReasons = []func(*state.Cluster, state.Member) Need{
 	repairNeed, trustNeed, TemplateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed, peerURLNeed, snapshotCountNeed,
 }
 
-// NeedOf is the most disruptive change that anything requires of the member. The first one wins a tie.
+// NeedOf is the most disruptive change that anything requires of the member. In a tie, the earlier entry of
+// changeReasons wins.
 func NeedOf(c *state.Cluster, m state.Member) Need {
 	var most Need
 	if m.Learner || !m.Listed {
@@ -62,11 +64,12 @@ func NeedOf(c *state.Cluster, m state.Member) Need {
 			most = n
 		}
 	}
-	return keepingData(c, most)
+	return relocateIfEphemeral(c, most)
 }
 
-// keepingData relocates an ephemeral member instead of recreating its Pod, which would lose its data.
-func keepingData(c *state.Cluster, n Need) Need {
+// relocateIfEphemeral turns the need for a new Pod into a relocation if storage is ephemeral, where the data would be
+// lost with the Pod.
+func relocateIfEphemeral(c *state.Cluster, n Need) Need {
 	if n.Treatment == Recreated && c.Ephemeral() {
 		n.Treatment = Relocated
 	}
@@ -131,7 +134,7 @@ func TemplateNeed(c *state.Cluster, m state.Member) Need {
 	}
 	version, _ := TargetVersion(c, m)
 	d := templates.Difference(c, m, version)
-	behind := behindOperator(c, m)
+	behind := flagsBlockVersionChange(c, m)
 	if behind {
 		version = c.Version()
 	}
@@ -166,7 +169,7 @@ func imageTreatment(c *state.Cluster, m state.Member, version string) treatment 
 }
 
 // quotaNeed restarts members whose quota has grown with their volumes, because etcd reads it only on startup. It also
-// restarts those that started while the spec's quota was on hold. A quota that differs for another reason, such as a
+// restarts members that started while the spec's quota was on hold. A quota that differs for another reason, such as a
 // new default in a later operator, restarts no member.
 func quotaNeed(c *state.Cluster, m state.Member) Need {
 	wanted := sizing.WantedQuota(c)
@@ -185,7 +188,8 @@ func quotaNeed(c *state.Cluster, m state.Member) Need {
 	}
 }
 
-// snapshotCountNeed restarts a member that needs a temporary snapshot-count, or may have the spec's again.
+// snapshotCountNeed restarts a member that needs a temporary --snapshot-count for an upgrade, or that runs with a
+// temporary value and can return to the value in the spec.
 func snapshotCountNeed(c *state.Cluster, m state.Member) Need {
 	switch {
 	case c.ExceedsSnapshotCount(m):
@@ -199,7 +203,8 @@ func snapshotCountNeed(c *state.Cluster, m state.Member) Need {
 	}
 }
 
-// QuotaOnHold reports whether the member's rollout is on hold because of the new quota.
+// QuotaOnHold reports whether the member's rollout is on hold because the spec's new database quota is larger than the
+// volumes, or too small for a member's database.
 func QuotaOnHold(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.Terminating {
 		return false
@@ -214,8 +219,8 @@ func QuotaOnHold(c *state.Cluster, m state.Member) bool {
 		(sizing.QuotaAheadOfVolumes(c, quota) || (quota < m.Quota() && len(sizing.TooLargeForQuota(c, quota)) > 0))
 }
 
-// repairNeed relocates a healthy member whose volume is about to be lost, or whose replacement was requested. It is
-// useful as long as it runs, and its Pod keeps its data.
+// repairNeed relocates a healthy member whose volume is about to be lost, or whose replacement was requested. The
+// member is useful as long as it runs, and its Pod keeps its data.
 func repairNeed(c *state.Cluster, m state.Member) Need {
 	why := health.WhyEndangered(c, m)
 	switch {
@@ -229,8 +234,8 @@ func repairNeed(c *state.Cluster, m state.Member) Need {
 	return Need{Treatment: Relocated, Activity: v1alpha1.ReasonMovingMember, Why: why}
 }
 
-// relocationNeed relocates a voter that cannot stay on its volume or node. It may be healthy, and is not stopped until
-// another member has replaced it.
+// relocationNeed relocates a voter that cannot stay on its volume or node. The voter may be healthy, and is not stopped
+// until another member has replaced it.
 func relocationNeed(c *state.Cluster, m state.Member) Need {
 	why := volumes.ClassMismatch(c, m.Volume)
 	if why == "" {
@@ -245,8 +250,9 @@ func relocationNeed(c *state.Cluster, m state.Member) Need {
 	return Need{Treatment: Relocated, Activity: v1alpha1.ReasonMovingMember, Why: why}
 }
 
-// strandedBySpec says that a Pod recreated from the current spec could not run where its volume is; empty if it could.
-// A node that merely stops matching the spec causes no relocation: running Pods stay, as they do for any workload.
+// strandedBySpec says why the member must be relocated if it needs a new Pod, and spec.podTemplate allows no node that
+// can attach its volume. The result is empty otherwise. A node that merely stops matching the spec causes no
+// relocation: running Pods stay, as they do for any workload.
 func strandedBySpec(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.PV == nil || !m.Volume.PV.Excluded || m.Pod == nil {
 		return ""
@@ -261,8 +267,8 @@ func strandedBySpec(c *state.Cluster, m state.Member) string {
 	return "its volume cannot be attached to any node that spec.podTemplate allows"
 }
 
-// shrinkNeed relocates voters to smaller volumes, because Kubernetes cannot shrink a volume. All members' data is known
-// to fit, with room to grow.
+// shrinkNeed relocates voters to smaller volumes, because Kubernetes cannot shrink a volume. It does so only if all
+// members' data is known to fit, with room to grow.
 func shrinkNeed(c *state.Cluster, m state.Member) Need {
 	if m.Volume == nil || !sizing.IsOversized(c, *m.Volume) || sizing.FitOnSpecSize(c) != sizing.DataFits {
 		return Need{}
@@ -279,7 +285,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) Need {
 	}
 }
 
-// surgeNeed relocates the member in the surge slot back to a free slot.
+// surgeNeed moves the temporary extra member of a relocation to a free ordinal below spec.replicas.
 func surgeNeed(c *state.Cluster, m state.Member) Need {
 	if !health.InSurgeSlot(c, m) || !hasLowSlot(c) {
 		return Need{}

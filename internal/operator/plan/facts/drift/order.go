@@ -11,11 +11,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
 )
 
-// NextNeed is the change that the member gets first. Making it reachable again comes first, because everything else
-// waits for its health. So does making it accept new members, which a relocation requires.
+// NextNeed is the change that the member gets first. A restart that loads certificates or CAs comes first if the member
+// is not healthy, because all other changes wait for its health. That restart also comes first if the member rejects
+// the certificates of new members, which a relocation adds.
 func NextNeed(c *state.Cluster, m state.Member) Need {
 	if n := trustNeed(c, m); n.Treatment != Untouched && (m.Health != state.Healthy || trust.RejectsJoiners(c, m)) {
-		return keepingData(c, n)
+		return relocateIfEphemeral(c, n)
 	}
 	return NeedOf(c, m)
 }
@@ -33,8 +34,8 @@ func NextToChange(c *state.Cluster) (next state.Member, changing []state.Member)
 }
 
 // CompareRestartOrder orders members for a change: unhealthy ones first, then those that would reject a restarted peer
-// or cannot be dialed, then slow ones whose clients fail, then those that must be replaced, then the canary, then
-// from the highest slot down, with the leader last.
+// or cannot be dialed, then slow ones whose clients fail, then those that must be replaced, then the member that tries
+// a new spec first (the canary), then from the highest slot down, with the leader last.
 func CompareRestartOrder(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(state.OneIf(a.Health == state.Healthy), state.OneIf(b.Health == state.Healthy)),

@@ -24,8 +24,8 @@ func VoterGoal(c *state.Cluster) int {
 	return c.Replicas()
 }
 
-// MembersToRelocate are the voters that have to be relocated, in the order in which they leave: the one in the surge
-// slot last, so that it stands in for all of them, and before it the leader.
+// MembersToRelocate are the voters that have to be relocated, in the order in which they leave. The temporary extra
+// member comes last, so that it stands in for all the others, and the leader comes just before it.
 func MembersToRelocate(c *state.Cluster) []state.Member {
 	list := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return NeedOf(c, m).Treatment != Relocated })
 	slices.SortStableFunc(list, func(a, b state.Member) int {
@@ -35,8 +35,8 @@ func MembersToRelocate(c *state.Cluster) []state.Member {
 	return list
 }
 
-// ReplacedVoter is the voter that must be relocated, and can leave because there is one more than desired; nil if there
-// is none. SurplusVoter then chooses who leaves.
+// ReplacedVoter is the voter that must be relocated, and can leave because there is one more voter than desired; nil if
+// there is none. SurplusVoter then chooses who leaves.
 //
 // Invariant: a scale-down removes its dead voters first. Only a member that was added for a relocation waits for them.
 func ReplacedVoter(c *state.Cluster) *state.Member {
@@ -77,9 +77,9 @@ func SurplusVoter(c *state.Cluster, voters []state.Member) state.Member {
 // startupPatience is how long a scale-down waits for a member whose Pod was just created.
 const startupPatience = time.Minute
 
-// StartupWait is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. It is loading
-// its data or has not failed yet, and removing it from a slot that stays would force another member to relocate there.
-// A large clock skew relative to Kubernetes causes no wait.
+// StartupWait is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. Such a voter is
+// loading its data or has not failed yet, and removing it from a slot that stays would force another member to relocate
+// there. A large clock skew relative to Kubernetes causes no wait.
 func StartupWait(c *state.Cluster, m state.Member) time.Duration {
 	p := m.Pod
 	if m.Slot >= c.Replicas() || m.Retiring() || m.Health != state.Unhealthy || p == nil || p.Terminating || p.Finished ||
@@ -95,7 +95,7 @@ func StartupWait(c *state.Cluster, m state.Member) time.Duration {
 	return startupPatience - c.Now.Sub(p.Created)
 }
 
-// VacantSlot is the lowest free slot among those that the members should end up in.
+// VacantSlot returns the lowest member ordinal below spec.replicas that is not in use.
 func VacantSlot(c *state.Cluster) (slot int, vacant bool) {
 	for slot := range c.Replicas() {
 		if !c.SlotOccupied(slot) {

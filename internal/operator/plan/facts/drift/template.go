@@ -40,15 +40,15 @@ func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) 
 	return wanted, nil
 }
 
-// behindOperator reports whether the member needs a different minor version that its Pod cannot get in place, because
-// an earlier operator release gave it different flags. An ephemeral member is relocated first, whether or not the
-// version change is allowed right now, because none is during a relocation.
-func behindOperator(c *state.Cluster, m state.Member) bool {
+// flagsBlockVersionChange reports whether an ephemeral member needs a different minor version that its Pod cannot get
+// in place, because an earlier operator release gave the Pod different flags. The member is relocated first, whether or
+// not the version change is allowed right now, because no version change is allowed during a relocation.
+func flagsBlockVersionChange(c *state.Cluster, m state.Member) bool {
 	return c.Ephemeral() && releases.Minor(c.Version()) != releases.Minor(m.Pod.Version) &&
 		launch.SameFlags(c, m, c.Version()) && !launch.HasFlagsOf(c, m, m.Pod.Version)
 }
 
-// templateChange returns the activity, and what has changed for the member.
+// templateChange returns the condition reason for the member's rollout, and a clause that says what has changed.
 func templateChange(m state.Member, version string, d state.Difference) (activity, why string) {
 	switch {
 	case m.Pod.Version != version:

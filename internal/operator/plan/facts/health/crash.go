@@ -18,8 +18,8 @@ func InCrashLoop(c *state.Cluster, m state.Member) bool {
 }
 
 // ExitsRepeatedly reports whether etcd itself has exited repeatedly (code 1 from its logger, 2 from a panic) while
-// another member runs with the same configuration. This comes from the member's kubelet, which is only trusted if its
-// node is ready.
+// another member runs with the same configuration. The exit status comes from the member's kubelet, which is only
+// trusted if its node is ready.
 func ExitsRepeatedly(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || p.Terminating || p.LastExit == nil {
@@ -35,9 +35,9 @@ func ExitsRepeatedly(c *state.Cluster, m state.Member) bool {
 }
 
 // peerRunsSameConfig reports whether another member is healthy with the same template and CA bundle, which rules out
-// both as the cause of the crash. The CA bundle cannot crash a member that has run before or that reports corrupt data,
-// only one that must ask its peers for the membership. That matters because, during a rotation, the others wait for a
-// crashing member before they load the new bundle.
+// both as the cause of the crash. The CA bundle can crash only a member that must ask its peers for the membership, so
+// it need not match if the member has run before or reports corrupt data. That matters because, during a rotation, the
+// others wait for a crashing member before they load the new bundle.
 func peerRunsSameConfig(c *state.Cluster, m state.Member) bool {
 	return slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
 		if other.ID == m.ID || other.Health != state.Healthy || other.Pod == nil {
@@ -78,8 +78,8 @@ var damageMessages = []string{
 	"non-freelist page: ", "misplaced bucket header: ", "unexpected bucket header flag: ", "free page id: ",
 }
 
-// damageErrors are errors that are too general to look for anywhere else than at the start of a line's field "error",
-// with the words that this line must also have.
+// damageErrors are signs of corrupt data whose text is so general that they count only at the start of a log line's
+// "error" field. Each maps to further words that the line must contain.
 var damageErrors = map[string]string{
 	"invalid database": "", "checksum error": "",
 	"unexpected eof": "cannot be repaired", // not "failed to repair", which a full disk can cause, too
@@ -91,9 +91,9 @@ func logsDamageError(line string) bool {
 	return known && strings.Contains(line, words)
 }
 
-// damageFrames are functions in a panic's stack trace, for when the message did not fit in the 2 KiB of log that the
-// kubelet keeps: the database is behind the log's snapshot (etcd server/etcdserver/bootstrap.go), or bbolt is walking
-// its pages, as it does on open (db.go, tx_check.go).
+// damageFrames are functions whose presence in a panic's stack trace shows corrupt data, for when the message did not
+// fit in the 2 KiB of log that the kubelet keeps: the database is behind the log's snapshot (etcd
+// server/etcdserver/bootstrap.go), or bbolt is walking its pages, as it does on open (db.go, tx_check.go).
 var damageFrames = []string{
 	"etcdserver.recoversnapshot(",
 	"go.etcd.io/bbolt.(*tx).recursivelycheckbucket(", "go.etcd.io/bbolt.(*db).freepages(",

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
-// WhyLost says why the member is lost; empty if it is not, or if that is not certain yet.
+// WhyLost says why the member will not come back with its data; empty if it may, or if that is not certain yet.
 func WhyLost(c *state.Cluster, m state.Member) string {
 	l := LossOf(c, m)
 	if l.Why == "" || l.Pending(c) || l.WhyUncertain(c, m) != "" {
@@ -26,21 +26,22 @@ func WhyLost(c *state.Cluster, m state.Member) string {
 
 // Loss is why a member does not come back with its data.
 type Loss struct {
-	// Why is a sentence part; empty when there is no loss.
+	// Why is a clause for a message, such as "its PVC was deleted"; empty when there is no loss.
 	Why string
-	// CountsAt is when it counts; zero at once.
+	// CountsAt is when the wait for the member ends, and the member counts as lost. Zero means immediately.
 	CountsAt time.Time
-	// MayReturn means that only its node is missing, so that its volume is worth keeping.
+	// MayReturn means that only the member's node is missing, so its volume is worth keeping.
 	MayReturn bool
-	// Kept means that, besides, it is not replaced, because its replacement could not start.
+	// Kept means that the member's volume may return, and the member is not replaced because its replacement could not
+	// start.
 	Kept bool
-	// certain means that it is a loss whether the member's process runs or not.
+	// certain means that the member is lost whether its process runs or not.
 	certain bool
 	// unconfirmed means that nothing authoritative confirms that the process has stopped.
 	unconfirmed bool
 }
 
-// Pending reports whether the loss does not count yet.
+// Pending reports whether the operator still waits for the member to come back.
 func (l Loss) Pending(c *state.Cluster) bool { return c.Now.Before(l.CountsAt) }
 
 // WhyUncertain says why the loss is not sure enough to act on; empty when it is.
@@ -63,7 +64,7 @@ func (l Loss) WhyUncertain(c *state.Cluster, m state.Member) string {
 }
 
 // LossOf reports whether and why a member is lost. A member that is healthy, or that only the operator cannot reach, is
-// never lost unless its data is corrupt. Neither is one whose Pod can be recreated on its volume.
+// never lost unless its data is corrupt. Neither is a member whose Pod can be recreated on its volume.
 func LossOf(c *state.Cluster, m state.Member) Loss {
 	switch {
 	case c.HasForeignObject("Pod", m.Name) ||
@@ -97,7 +98,8 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 	return l
 }
 
-// mayReplaceStale reports whether replacing a member with stale voters is known to be safe, or was requested.
+// mayReplaceStale reports whether replacing a member whose raft state has an outdated list of voters is known to be
+// safe, or was requested.
 // Invariant: the leader's raft has the listed members, so the new member gets those. And the member's volume is kept,
 // because it may have acknowledged writes as a second leader.
 func mayReplaceStale(c *state.Cluster, m state.Member) bool {
@@ -124,7 +126,8 @@ func lossByCrashes(c *state.Cluster, m state.Member) Loss {
 // longer than a restart takes. A member that recovers is relocated instead, which does not reduce redundancy.
 const RequestPatience = time.Minute
 
-// lossOnRequest is the loss of an unhealthy member whose replacement was requested. The request makes it certain.
+// lossOnRequest is the loss of an unhealthy member whose replacement was requested. The request makes the loss certain.
+// found is the loss that was detected without the request, if any.
 func lossOnRequest(c *state.Cluster, m state.Member, found Loss) Loss {
 	l := Loss{Why: cmp.Or(found.Why, "its replacement was requested"), certain: true}
 	switch {
@@ -145,15 +148,15 @@ func lossOnRequest(c *state.Cluster, m state.Member, found Loss) Loss {
 	return l
 }
 
-// ReplacementRequested reports whether the replacement of this exact incarnation was requested. The new member has a
-// different ID, so a request applies only once.
+// ReplacementRequested reports whether the annotation that requests a replacement names this member's ID. The new
+// member has a different ID, so a request applies only once.
 func ReplacementRequested(c *state.Cluster, m state.Member) bool {
 	id, err := metadata.ParseID(c.Object.Annotations[v1alpha1.AnnotationReplaceMember])
 	return err == nil && id != 0 && id == m.ID
 }
 
-// IsReplaceable reports whether a lost member may be replaced, automatically or on request. One that never served has
-// nothing to lose.
+// IsReplaceable reports whether a lost member may be replaced, automatically or on request. A member that never served
+// has nothing to lose.
 func IsReplaceable(c *state.Cluster, m state.Member) bool {
 	return member.RepairsAutomatically(c.Object) || !m.Started || ReplacementRequested(c, m)
 }
@@ -161,8 +164,8 @@ func IsReplaceable(c *state.Cluster, m state.Member) bool {
 // loadingGrace is how long a kubelet may take to stop a container that failed its startup probe.
 const loadingGrace = 5 * time.Minute
 
-// IsLoading reports whether the member's etcd is still loading its data. That excludes one that has failed to finish in
-// several starts, and one that its kubelet should have restarted by now, whose disk may be hung.
+// IsLoading reports whether the member's etcd is still loading its data. That excludes an etcd that has failed to
+// finish in several starts, and an etcd that its kubelet should have restarted by now, whose disk may be hung.
 func IsLoading(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || !p.Loading || p.Terminating || p.Restarts >= CrashLoopRestarts ||
@@ -173,7 +176,8 @@ func IsLoading(c *state.Cluster, m state.Member) bool {
 	return !exists || n.Ready
 }
 
-// DataMissing reports whether what holds the incarnation's data does not exist: it never did, or the data is lost.
+// DataMissing reports whether the member has no PVC or, with ephemeral storage, no Pod. Either that object was never
+// created, or the data is lost.
 func DataMissing(c *state.Cluster, m state.Member) bool {
 	if c.Ephemeral() {
 		return m.Pod == nil
@@ -211,20 +215,21 @@ func LossOfStorage(c *state.Cluster, m state.Member) Loss {
 	case c.Ephemeral():
 		return Loss{}
 	case m.Volume == nil && (m.Launched || m.Started):
-		return keptByPod(c, m, Loss{Why: "its PVC was deleted", certain: true})
+		return delayLossWhileMounted(c, m, Loss{Why: "its PVC was deleted", certain: true})
 	case m.Volume == nil:
 		return Loss{}
 	case m.Volume.WhyUnusable() != "":
-		return keptByPod(c, m, Loss{Why: m.Volume.WhyUnusable(), certain: true})
+		return delayLossWhileMounted(c, m, Loss{Why: m.Volume.WhyUnusable(), certain: true})
 	default:
 		// A PersistentVolume that is being deleted remains until its PVC is deleted, so the Pod can be recreated on it.
 		return Loss{}
 	}
 }
 
-// keptByPod accounts for a scheduled Pod keeping its volume, whatever happened to the PVC (the finalizers
-// kubernetes.io/pvc-protection and pv-protection). The member may recover, and is then relocated.
-func keptByPod(c *state.Cluster, m state.Member, l Loss) Loss {
+// delayLossWhileMounted postpones the loss of a volume while a scheduled Pod uses it. The Pod keeps the volume whatever
+// happened to the PVC (the finalizers kubernetes.io/pvc-protection and pv-protection). The member may recover, and is
+// then relocated.
+func delayLossWhileMounted(c *state.Cluster, m state.Member, l Loss) Loss {
 	p := m.Pod
 	switch {
 	case p == nil || p.Node == "" || p.Finished || nodes.IsDeleted(c, p.Node):
@@ -238,7 +243,8 @@ func keptByPod(c *state.Cluster, m state.Member, l Loss) Loss {
 }
 
 // WhyDataLost says why the member's data cannot come back by itself. A PVC that is being deleted keeps its data while a
-// scheduled Pod uses it. This is stricter than repair, because a node that is not ready may come back.
+// scheduled Pod uses it. This is stricter than WhyLost, which decides about a replacement, because a node that is not
+// ready may come back.
 func WhyDataLost(c *state.Cluster, m state.Member) string {
 	if c.HasForeignObject("Pod", m.Name) ||
 		c.HasForeignObject("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)) {
@@ -250,8 +256,9 @@ func WhyDataLost(c *state.Cluster, m state.Member) string {
 	return WhyStorageLost(c, m)
 }
 
-// WhyStorageLost says why there is nothing to inspect. etcd's word is not enough: it also refuses to start on an intact
-// database if it cannot list its write-ahead log.
+// WhyStorageLost says why the member has no volume left that could be inspected; empty if it has one. A member's own
+// report of empty data is not enough: etcd also refuses to start on an intact database if it cannot list its
+// write-ahead log.
 func WhyStorageLost(c *state.Cluster, m state.Member) string {
 	if l := LossOfStorage(c, m); l.Why != "" && l.CountsAt.IsZero() {
 		return l.Why
@@ -259,8 +266,8 @@ func WhyStorageLost(c *state.Cluster, m state.Member) string {
 	return WhyLongWithoutNode(c, m)
 }
 
-// WhyLongWithoutNode says that the member's Pod has waited for a node that can attach its volume for longer than an
-// autoscaler would take to add one.
+// WhyLongWithoutNode says why the member counts as lost if no node can attach its volume, and its Pod has been pending
+// for longer than an autoscaler would take to add a node. The result is empty otherwise.
 func WhyLongWithoutNode(c *state.Cluster, m state.Member) string {
 	p := m.Pod
 	if p == nil || p.Node != "" || c.Now.Sub(p.Created) < member.RepairAfter(c.Object) {
@@ -273,7 +280,7 @@ func WhyLongWithoutNode(c *state.Cluster, m state.Member) string {
 }
 
 // LostByRestart reports whether a member is unreachable until it restarts, but would not come back because its volume
-// would be deleted with its Pod. Only an administrator can decide whether it is needed.
+// would be deleted with its Pod. Only an administrator can decide whether the member's data is needed.
 func LostByRestart(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
 	return !c.Ephemeral() && trust.RejectsOperator(c, m) && (v == nil || v.WhyUnusable() != "" || v.PV.NoNode())

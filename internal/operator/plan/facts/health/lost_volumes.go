@@ -7,7 +7,7 @@ import (
 )
 
 // CountLostVolumes counts the members of a stopped cluster whose volumes are known to be lost, and all its members.
-// Without a Pod or a PVC, only the latch remembers a member.
+// Without a Pod or a PVC, a member is known only from the cluster's stored bootstrap record (the latch).
 func CountLostVolumes(c *state.Cluster) (lost, all int) {
 	if !c.Formed() {
 		return 0, 0
@@ -27,7 +27,8 @@ func CountLostVolumes(c *state.Cluster) (lost, all int) {
 	return lost, all
 }
 
-// hasUnreadablePVC reports whether a PVC exists that may belong to any member.
+// hasUnreadablePVC reports whether a PVC has the cluster's name or label but cannot be attributed, and so may belong to
+// any member.
 func hasUnreadablePVC(c *state.Cluster) bool {
 	isPVC := func(o state.ForeignObject) bool { return o.Kind == "PersistentVolumeClaim" }
 	return slices.ContainsFunc(c.Leftovers.Foreign, isPVC)

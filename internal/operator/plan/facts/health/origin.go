@@ -2,7 +2,7 @@ package health
 
 import "github.com/quorate/quorate/internal/cluster/state"
 
-// Origin is the bootstrap that an incarnation records.
+// Origin identifies the bootstrap attempt that a member comes from, as its volume or Pod records it.
 type Origin struct {
 	Generation int64
 	Token      string

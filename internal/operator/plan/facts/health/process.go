@@ -40,8 +40,9 @@ func NeverRan(c *state.Cluster, m state.Member) bool {
 	}
 }
 
-// foundUnused reports whether an earlier decision has found that the member never ran. Its volume records that, or the
-// latch has another minor version, which it gets only if no member has run.
+// foundUnused reports whether an earlier decision has found that the member never ran. Either its volume records that,
+// or the cluster's bootstrap record (the latch) has changed to another minor version, which happens only if no member
+// has run.
 func foundUnused(c *state.Cluster, m state.Member, version string) bool {
 	switched := c.Latch != nil && releases.Minor(version) != releases.Minor(c.Latch.Version)
 	return switched || (m.Volume != nil && m.Volume.Unused)

@@ -9,8 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// MajorityReady reports whether the kubelets see a possible majority as ready, so that only the operator cannot reach
-// it. While etcd's member list is unknown, one of an even number of members may be a learner.
+// MajorityReady reports whether enough member Pods are ready to form a majority. If the operator sees no quorum then,
+// it may only be unable to reach the members. While etcd's member list is unknown, one of an even number of members may
+// be a learner.
 func MajorityReady(c *state.Cluster) bool {
 	ready, voters := 0, c.VoterCount()
 	if !c.Etcd.Listed && voters%2 == 0 {
@@ -49,7 +50,7 @@ func QuorumMembers(c *state.Cluster) []quorum.Member {
 	return list
 }
 
-// ProjectQuorum reports whether the change leaves a proven majority behind.
+// ProjectQuorum reports whether the change leaves a majority of voters that are known to be healthy.
 func ProjectQuorum(c *state.Cluster, kind quorum.Kind, id uint64) quorum.Verdict {
 	return quorum.Project(QuorumMembers(c), quorum.Change{Kind: kind, Member: id})
 }
@@ -71,21 +72,22 @@ func OutvotedAdvice(c *state.Cluster) reasons.Action {
 	return reasons.SaveSnapshotWhileOutvoted.With(name)
 }
 
-// MustMoveDown reports whether the member is in a slot beyond spec.replicas, and must move to a lower one.
+// MustMoveDown reports whether the member has an ordinal beyond spec.replicas, and must move to a lower ordinal.
 func MustMoveDown(c *state.Cluster, m state.Member) bool { return m.Surge() && m.Slot >= c.Replicas() }
 
-// InSurgeSlot reports whether a relocation is the reason, and not a scale-down: the member stands in for another.
+// InSurgeSlot reports whether the member is the temporary extra member of a relocation. Its ordinal is beyond
+// spec.replicas because it stands in for another member, and not because of a scale-down.
 func InSurgeSlot(c *state.Cluster, m state.Member) bool { return MustMoveDown(c, m) && !m.ScaledDown() }
 
-// LacksFormerVoter reports whether the cluster lacks a voter that it had. Its Service is kept until the cluster is
-// whole.
+// LacksFormerVoter reports whether the cluster has lost a voter that is not replaced yet. The member Services show how
+// many voters there were, because they are kept until the cluster is complete again.
 func LacksFormerVoter(c *state.Cluster) bool {
 	return c.VoterCount() < min(c.Replicas(), len(c.MemberServices))
 }
 
 // HasStandIn reports whether an extra voter stands in for a single member that is being relocated. Clients know only
-// the name of slot 0 then, so that name must lead to whichever member serves. This lasts through a scale-up until there
-// is a second voter, and does not apply while several members are scaled down to one.
+// the name of member 0 then, so that name must lead to whichever member serves. This lasts through a scale-up until
+// there is a second voter, and does not apply while several members are scaled down to one.
 func HasStandIn(c *state.Cluster) bool {
 	others := c.MembersWith(func(m state.Member) bool { return !m.Learner && m.Slot != 0 })
 	if len(others) == 0 || slices.ContainsFunc(others, func(m state.Member) bool { return !m.Surge() }) {

@@ -5,12 +5,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// ReboundVoters are the voters on rebound volumes that may hold data.
+// ReboundVoters are the voters whose PVC is now bound to another PersistentVolume, as after a restore by a backup tool,
+// and may hold data.
 func ReboundVoters(c *state.Cluster) []state.Member {
 	return c.MembersWith(func(m state.Member) bool { return !m.Learner && m.Rebound() && WhyDataLost(c, m) == "" })
 }
 
-// DependsOnRebound reports whether there are voters on rebound volumes, and the others can never form a majority.
+// DependsOnRebound reports whether some voters' PVCs are now bound to other PersistentVolumes, as after a restore by a
+// backup tool, and the other voters can never form a majority.
 func DependsOnRebound(c *state.Cluster) bool {
 	if !c.Formed() || len(ReboundVoters(c)) == 0 {
 		return false
@@ -23,7 +25,7 @@ func DependsOnRebound(c *state.Cluster) bool {
 	return len(original) < quorum.Majority(voters)
 }
 
-// ReboundNotice says which members are on rebound volumes.
+// ReboundNotice tells the user that the data of these members is a copy on other PersistentVolumes.
 func ReboundNotice(c *state.Cluster, members []string) string {
 	if from := c.CopiedFrom(); from != "" {
 		return "the data is a copy from namespace " + from + ", and a recovery makes it a separate cluster"

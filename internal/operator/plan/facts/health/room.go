@@ -24,8 +24,8 @@ func lossByNode(c *state.Cluster, m state.Member) Loss {
 	return l
 }
 
-// isWorthKeeping reports whether the cluster wants the voter, and its volume may return. An alarm can only be cleared
-// without it. An out-of-service taint gives up a local volume, but not a zonal one.
+// isWorthKeeping reports whether the cluster wants the voter, and its volume may return. An etcd alarm can only be
+// cleared once the absent voter is removed. An out-of-service taint gives up a local volume, but not a zonal one.
 func isWorthKeeping(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
 	if v == nil || v.Retired {
@@ -36,8 +36,9 @@ func isWorthKeeping(c *state.Cluster, m state.Member) bool {
 	return mayReturn && wanted && len(c.Etcd.Alarms) == 0
 }
 
-// lacksRoom reports whether the replacement of such a voter is not known to have a node.
-// Invariant: once room was lacking, only a placeholder proves it. One new node looks like room to every cluster.
+// lacksRoom reports whether the replacement of a voter whose volume may return is not known to have a node.
+// Invariant: once room was lacking, only a scheduled placeholder Pod proves that there is room. One new node looks like
+// room to every cluster.
 func lacksRoom(c *state.Cluster, m state.Member) bool {
 	switch p := c.PlaceholderOf(m.Name); {
 	case !isWorthKeeping(c, m):
@@ -49,27 +50,29 @@ func lacksRoom(c *state.Cluster, m state.Member) bool {
 	}
 }
 
-// AwaitsOnlyProof reports whether the voter's wait is over and an existing node could run its replacement, so that it
-// is replaced as soon as its placeholder has a node.
+// AwaitsOnlyProof reports whether the wait for the voter's node is over, and an existing node seems able to run its
+// replacement. The voter is replaced as soon as its placeholder Pod, which reserves that room, is scheduled.
 func AwaitsOnlyProof(c *state.Cluster, m state.Member) bool {
 	predicted := *c
 	predicted.Placeholders, predicted.Shortages, predicted.ReplacementDryRun = nil, nil, nil
 	return !c.NoRoom && WhyLost(&predicted, m) != ""
 }
 
-// mayAskForNode reports whether a placeholder's node would get the member replaced. That is not worth a local volume,
-// and of no use if the replacement would lack a volume.
+// mayAskForNode reports whether it is worth creating a placeholder Pod, so that an autoscaler adds a node for the
+// member's replacement. It is not if the member's volume is local, or if the replacement would lack a volume.
 func mayAskForNode(c *state.Cluster, m state.Member) bool {
 	return m.Volume.PV.IsZonal() && !c.NoSpareVolume && IsReplaceable(c, m)
 }
 
-// AwaitsRoom reports whether a member that lacks its node is replaced once a placeholder has found room.
+// AwaitsRoom reports whether the replacement of a member whose node is down or deleted waits for room, which a
+// placeholder Pod asks an autoscaler for.
 func AwaitsRoom(c *state.Cluster, m state.Member) bool {
 	return lacksRoom(c, m) && mayAskForNode(c, m) && !needsAbsentZone(c, m)
 }
 
-// needsAbsentZone reports whether the replacement needs the member's zone, which seems unable to provide a node.
-// It does not if an existing node could run it, as in a fourth zone, or once a spread no longer counts a deleted zone.
+// needsAbsentZone reports whether the replacement needs the member's zone, which seems unable to provide a node. The
+// replacement does not need the zone if an existing node could run it, as in a fourth zone, or once a spread no longer
+// counts a deleted zone.
 func needsAbsentZone(c *state.Cluster, m state.Member) bool {
 	return c.NoRoom && requiresZone(c) && (nodes.ZoneOutageLasts(c, m) || takesAnyNode(c, m))
 }
@@ -83,8 +86,8 @@ func takesAnyNode(c *state.Cluster, m state.Member) bool {
 	return nodes.StopConfirmed(m) || c.Nodes[m.NodeName()].OutOfService || m.Volume.PV.NoNode()
 }
 
-// removalsRaiseTolerance reports whether the member is one of those whose wait is over, and without which the majority
-// is smaller, as with two of five. A voter that no new node could replace is never one of them.
+// removalsRaiseTolerance reports whether the wait for the member's node is over, and removing all such members makes
+// the majority smaller, as with two of five. A voter that no new node could replace never counts.
 func removalsRaiseTolerance(c *state.Cluster, m state.Member) bool {
 	isDue := func(m state.Member) bool {
 		l := findNodeLoss(c, m)
@@ -95,8 +98,9 @@ func removalsRaiseTolerance(c *state.Cluster, m state.Member) bool {
 	return isDue(m) && len(rest) >= 3 && quorum.Majority(len(rest)) < quorum.Majority(c.VoterCount())
 }
 
-// PlaceholderDue returns when a voter gets a placeholder; false if it needs none. That is late in its wait, so that a
-// reboot costs no node. It keeps the placeholder while its zone is down, as it seems to be while the new node boots.
+// PlaceholderDue returns when a voter gets a placeholder Pod, which asks an autoscaler for a node for its replacement;
+// false if it needs none. That is late in the wait for the voter's own node, so that a reboot adds no node. The voter
+// keeps the placeholder while its zone is down, as it seems to be while the new node boots.
 func PlaceholderDue(c *state.Cluster, m state.Member) (time.Time, bool) {
 	l := LossOf(c, m)
 	if !m.Listed || !l.MayReturn || !mayAskForNode(c, m) {

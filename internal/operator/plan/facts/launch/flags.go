@@ -9,8 +9,8 @@ import (
 )
 
 // HasFlagsOf reports whether etcd of this version would get exactly the flags that the Pod has. Only then can the image
-// be changed in place. The initial corruption check is no reason for a new Pod. Neither are the log limits, if the data
-// would be lost with the Pod.
+// be changed in place. A difference in the flag for the initial corruption check is no reason for a new Pod. Neither
+// are the log limits, if the data would be lost with the Pod.
 func HasFlagsOf(c *state.Cluster, m state.Member, version string) bool {
 	in, at := Incarnation(c, m), StartOptions(c, m)
 	in.Version = version
@@ -22,7 +22,8 @@ func HasFlagsOf(c *state.Cluster, m state.Member, version string) bool {
 	})
 }
 
-// SameFlags reports whether the version change alone needs no different flags. Other edits may.
+// SameFlags reports whether the member gets the same etcd flags with this version as with its current version. Other
+// edits of the spec may still change the flags.
 func SameFlags(c *state.Cluster, m state.Member, version string) bool {
 	has, gets := Incarnation(c, m), Incarnation(c, m)
 	has.Version, gets.Version = m.Pod.Version, version
@@ -30,8 +31,8 @@ func SameFlags(c *state.Cluster, m state.Member, version string) bool {
 	return slices.Equal(member.Flags(c.Object, has, at), member.Flags(c.Object, gets, at))
 }
 
-// CanPatchStopped reports whether a Pod that is not running can get a new image in place: one of the same minor
-// version, or one that takes the same flags. Other edits reach the member later.
+// CanPatchStopped reports whether a Pod that is not running can get a new image in place. The image must be of the same
+// minor version, or take the same flags. Other edits reach the member later.
 func CanPatchStopped(c *state.Cluster, m state.Member, d state.Difference, version string) bool {
 	return d.Image && (releases.Minor(version) == releases.Minor(m.Pod.Version) || SameFlags(c, m, version))
 }

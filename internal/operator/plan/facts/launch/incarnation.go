@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
-// Incarnation describes the member as its volume and Pod record it.
+// Incarnation returns the member's identity, version and sizes in the form that its PVC and Pod record.
 func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 	in := state.Incarnation{
 		Slot:      m.Slot,
@@ -40,8 +40,8 @@ func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 	return in
 }
 
-// SetSizes makes a new incarnation's volume as large as the others, unless they are shrinking, and gives it their
-// quota, limited to what its own volume can hold. Values that equal the spec's are left at zero.
+// SetSizes makes a new member's volume as large as the others, unless they are shrinking, and gives it their quota,
+// limited to what its own volume can hold. Values that equal the spec's are left at zero.
 func SetSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 	if c.Ephemeral() {
 		return
@@ -87,8 +87,9 @@ func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater b
 	}
 }
 
-// StartOptions says how the member's etcd starts: sealed once it ran; else as a member of the bootstrap, whose list
-// never changes; else as a joiner, with the list as it is now.
+// StartOptions says how the member's etcd starts. A member that has run before starts sealed: it refuses to start
+// without its data. Otherwise a bootstrap member gets the bootstrap's member list, which never changes, and a member
+// that joins gets the current list.
 func StartOptions(c *state.Cluster, m state.Member) state.Start {
 	s := state.Start{Voter: !m.Learner || (m.Pod != nil && m.Pod.Voter), Node: nodes.RequiredNode(c, m)}
 	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
@@ -157,7 +158,8 @@ func WhyCannotStart(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// Seeded is the first member of the cluster that a reseed creates, with a volume that is sized for its data.
+// Seeded is the first member of the cluster that a restore, recovery or takeover creates, with a volume that is sized
+// for its data.
 func Seeded(c *state.Cluster, r state.Reseed) state.Incarnation {
 	in := records.SeededMember(c.Object, r)
 	SetSizes(c, state.Member{}, &in)

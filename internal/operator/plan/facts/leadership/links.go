@@ -34,7 +34,7 @@ func FollowerLinks(c *state.Cluster, without uint64) []Link {
 // still dials the former address, reports the link as down.
 func (l Link) Up() bool { return l.A.Links[l.B.ID] || l.B.Links[l.A.ID] }
 
-// Down reports whether both members were asked, and neither is connected to the other.
+// Down reports whether both members have reported their connections, and neither is connected to the other.
 func (l Link) Down() bool { return !l.Up() && l.A.Links != nil && l.B.Links != nil }
 
 // MayHaveStaleDNS reports whether one of the members started so recently that DNS may still return its former address.

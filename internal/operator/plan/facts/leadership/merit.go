@@ -39,7 +39,8 @@ func StallsVersion(c *state.Cluster, m state.Member) bool {
 	return slices.Contains(c.Etcd.VersionStall.Leaders, m.ID)
 }
 
-// FarAbove reports whether the merit is higher for more than a preference, so that a transfer should not wait.
+// FarAbove reports whether m exceeds other for a stronger reason than the preferred-leader annotation, so that a
+// leadership transfer should not wait.
 func (m Merit) FarAbove(other Merit) bool { return m&^isPreferred > other&^isPreferred }
 
 // Successor decides who should lead instead of the leader; nil if no one should. If the leader is leaving, any healthy

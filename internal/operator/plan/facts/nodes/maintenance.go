@@ -32,7 +32,7 @@ func ZoneIsDown(c *state.Cluster, m state.Member) bool {
 }
 
 // ZoneOutageLasts reports whether the member's zone is down, or was and has had no ready node since. A cloud deletes
-// the Nodes of such a zone, and the last one would look like a hung node.
+// the Nodes of such a zone, and the last Node would look like a hung node.
 func ZoneOutageLasts(c *state.Cluster, m state.Member) bool {
 	zone := c.Nodes[m.NodeName()].Zone
 	_, ready := c.CountNodesIn(zone)
@@ -40,8 +40,8 @@ func ZoneOutageLasts(c *state.Cluster, m state.Member) bool {
 	return c.ZoneIsDown(zone) || (wasDown && ready == 0)
 }
 
-// StopConfirmed reports whether the member is known not to run on its last node. A Pod that is not pinned was created
-// while that node was ready, so its kubelet had stopped the Pod before it.
+// StopConfirmed reports whether the member is known not to run on its last node. If the member's pending Pod is not
+// pinned to that node, it was created while the node was ready, so the kubelet had stopped the previous Pod.
 func StopConfirmed(m state.Member) bool {
 	if m.Volume == nil || m.Peer == state.PeerActive || (m.Pod != nil && m.Pod.Node != "") {
 		return false

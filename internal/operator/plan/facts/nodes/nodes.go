@@ -30,7 +30,7 @@ func IsCordoned(c *state.Cluster, m state.Member) bool {
 
 // RequiredNode names the node that a new Pod must return to. The old Pod may still be running there if the node is not
 // ready and has no out-of-service taint, unless its stop was confirmed before. A takeover's first member starts while
-// the source still answers, so it must run where it sees the holder's lock.
+// the source still answers, so it must run where it sees the lock of the holder Pod, which keeps its volume attached.
 func RequiredNode(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil {
 		return ""
@@ -44,8 +44,8 @@ func RequiredNode(c *state.Cluster, m state.Member) string {
 	return ""
 }
 
-// PreferredNode names the node on which a new Pod starts soonest. It is no requirement, because a Pod's affinity cannot
-// be changed, and the Cluster Autoscaler never removes a node whose Pod can run nowhere else.
+// PreferredNode names the node on which a new Pod starts soonest. The node is only preferred, because a Pod's affinity
+// cannot be changed, and the Cluster Autoscaler never removes a node whose Pod can run nowhere else.
 func PreferredNode(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || RequiredNode(c, m) != "" {
 		return ""
@@ -53,7 +53,8 @@ func PreferredNode(c *state.Cluster, m state.Member) string {
 	return firstNode(c, m)
 }
 
-// DescribeIfDown continues a sentence about a Pod with its node, if that is not ready; empty otherwise.
+// DescribeIfDown returns a phrase such as " on node a, which is not ready", to append to a sentence about a Pod. It is
+// empty if the node is ready or unknown.
 func DescribeIfDown(c *state.Cluster, node string) string {
 	switch n, known := c.Nodes[node]; {
 	case !known || n.Ready:
@@ -73,9 +74,9 @@ func DeadNodeAdvice(c *state.Cluster, node string) reasons.Action {
 	return reasons.TaintDeadNode.With(node)
 }
 
-// WhyStranded says that an evicted member cannot come back for now, because its volume can only be attached to
-// nodes that are cordoned, not ready, or excluded by the spec. It is empty if the member can, or if that is unknown. A
-// learner has nothing that the voters lack, so another one is added where it can run.
+// WhyStranded says that an evicted member cannot come back for now, because its volume can only be attached to nodes
+// that are cordoned, not ready, or excluded by the spec. It is empty if the member can, or if that is unknown. A
+// learner has nothing that the voters lack, so another learner is added where it can run.
 func WhyStranded(c *state.Cluster, m state.Member) string {
 	v := m.Volume
 	if v == nil || v.Node == "" || m.Pod == nil || m.Pod.Node != "" || v.PV == nil || !v.PV.Searched ||
@@ -95,9 +96,9 @@ func WhyStranded(c *state.Cluster, m state.Member) string {
 // AdmissionPause is how long after its creation a Pod that its node rejected is recreated.
 const AdmissionPause = 30 * time.Second
 
-// AdmissionRetryIn is the rest of that pause; 0 for a Pod that ran or may run. A kubelet rejects a Pod immediately
-// (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the scheduler may well send it the next one too. A
-// large clock skew relative to Kubernetes causes no pause.
+// AdmissionRetryIn is how much longer to wait before recreating a Pod that its node rejected; 0 for a Pod that ran or
+// may run. A kubelet rejects a Pod immediately (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the
+// scheduler may well send the next Pod to the same node. A large clock skew relative to Kubernetes causes no pause.
 func AdmissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	age := c.Now.Sub(p.Created)
 	if !p.Finished || p.LastExit != nil || p.Restarts > 0 || age.Abs() >= AdmissionPause {
@@ -114,8 +115,9 @@ func TakesPods(c *state.Cluster, node string) bool {
 // FirstNodeTime is how long the first member of a new cluster waits for the node on which its volume was filled.
 const FirstNodeTime = 10 * time.Second
 
-// firstNode returns that node while the holder keeps the volume attached there. Without a holder, a takeover still
-// prefers it for the image. It is empty for any other member.
+// firstNode returns the node on which the first member's volume was filled by a restore, recovery or takeover, while
+// the holder Pod keeps the volume attached there. Without a holder Pod, a takeover still prefers that node, which has
+// the image. It is empty for any other member.
 func firstNode(c *state.Cluster, m state.Member) string {
 	node := ""
 	switch r := c.Takeover(); {
@@ -131,9 +133,10 @@ func firstNode(c *state.Cluster, m state.Member) string {
 	return node
 }
 
-// ReadinessReliableSince is since when a node that is not ready can be blamed: since another one has been ready, in its
-// zone if there is one. After an outage of the API server, all nodes are marked as not ready, although their members
-// keep serving. And the nodes of a zone come back one by one.
+// ReadinessReliableSince returns the time from which a node's NotReady condition says something about that node: the
+// time since which another node has been ready, in the given zone if the zone has a ready node. After an outage of the
+// API server, all nodes are marked as not ready, although their members keep serving. And the nodes of a zone come back
+// one by one.
 func ReadinessReliableSince(c *state.Cluster, zone string) time.Time {
 	if !c.Etcd.Serving {
 		return time.Time{}

@@ -10,10 +10,11 @@ import (
 // ArrivalTime is how long an autoscaler may take to add a node.
 const ArrivalTime = 10 * time.Minute
 
-// maxAnswer is how much of the scheduler's message a wait quotes. Its end has the cause.
+// maxAnswer is how much of the scheduler's message the status quotes. Its end has the cause.
 const maxAnswer = 160
 
-// DescribePlaceholder is a sentence about the member's request for a node; empty if it has none that is open.
+// DescribePlaceholder is a sentence about the placeholder Pod that asks for a node for the member's replacement. It is
+// empty if there is no such request, or the Pod has found room.
 func DescribePlaceholder(c *state.Cluster, m state.Member) string {
 	switch p := c.PlaceholderOf(m.Name); {
 	case p == nil && c.PlaceholderRefusal != "":

@@ -15,7 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// rankSources checks the sources against each other, and returns them best first. Starting empty comes last.
+// rankSources checks the data sources of a recovery (volumes and archives) against each other, and returns them best
+// first. Starting empty comes last.
 func rankSources(c *state.Cluster, found []candidate) []state.DataSource {
 	for i, f := range found { // a slot can have the volumes of two members
 		if slices.ContainsFunc(found[:i], func(other candidate) bool { return other.Name == f.Name }) {
@@ -52,7 +53,8 @@ func severalHistories(found []candidate) bool {
 	return len(clusters) > 1
 }
 
-// crossCheck records what the other sources of the same history say about each one.
+// crossCheck compares the sources that have the same etcd cluster ID, and marks each source that the others contradict
+// or dispute.
 func crossCheck(found []candidate) {
 	histories := map[uint64]map[string]podresult.DataReport{}
 	for _, f := range found {
@@ -108,7 +110,8 @@ func bestFirst(c *state.Cluster, found []candidate) []candidate {
 	return all
 }
 
-// compareStanding is positive if a is better than b whatever their revisions are. It keeps each history together.
+// compareStanding is positive if a is better than b whatever their revisions are. Sources with the same cluster ID stay
+// together.
 func compareStanding(c *state.Cluster, a, b candidate) int {
 	return cmp.Or(
 		state.OneIf(a.Choosable())-state.OneIf(b.Choosable()),
@@ -129,9 +132,9 @@ func compareLogs(a, b podresult.DataReport) int {
 func isVoterInOwnLog(r podresult.DataReport) bool { return slices.Contains(r.Voters, r.MemberID) }
 
 // proposedSource is the name of the best source; empty if the user must choose.
-// Invariant: no source is proposed that a witness speaks against, that may be of the wrong cluster, or that
-// a rollback has discarded.
-// Invariant: starting empty is proposed only if every source was read completely, and is empty.
+// Invariant: no source is proposed that another source contradicts or disputes, that may be of the wrong cluster, or
+// that a rollback has discarded. Invariant: starting empty is proposed only if every source was read completely, and is
+// empty.
 func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 	if len(loss.SourceNames(v1alpha1.SourceEmpty)) == len(loss.Sources) {
 		return state.EmptySource
@@ -148,7 +151,7 @@ func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 	return ""
 }
 
-// mayHaveLaterHistory reports whether a source that cannot be used now may be of a later cluster than the best one.
+// mayHaveLaterHistory reports whether a source that cannot be used now may be of a later cluster than the best source.
 func mayHaveLaterHistory(loss state.QuorumLoss, best state.DataSource) bool {
 	return slices.ContainsFunc(loss.Sources, func(s state.DataSource) bool {
 		return s.State != v1alpha1.SourceGood && s.State != v1alpha1.SourceEmpty && s.ClusterID != best.ClusterID &&
@@ -168,7 +171,7 @@ func ApprovedPlan(c *state.Cluster, loss state.QuorumLoss) (state.QuorumLoss, bo
 }
 
 // SourceFailure says why a recovery cannot use its source: its Pod has given up, or the chosen volume is lost. It is
-// empty for any other reseed.
+// empty for a restore or a takeover.
 func SourceFailure(c *state.Cluster, r *state.Reseed) string {
 	switch {
 	case SourceLost(c, r):
@@ -190,7 +193,8 @@ func SourceLost(c *state.Cluster, r *state.Reseed) bool {
 	return v == nil || v.WhyUnusable() != ""
 }
 
-// CurrentPlan is the plan of a recovery that has begun or, after its final failure, the one with the next source.
+// CurrentPlan returns the plan of a recovery that has begun. If its source has failed for good, the result is a new
+// plan that proposes the next best source.
 func CurrentPlan(c *state.Cluster, r *state.Reseed) state.QuorumLoss {
 	loss := r.Loss
 	if SourceFailure(c, r) == "" || len(loss.Sources) == 0 {

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// successor is the cluster that has replaced another.
+// successor is an etcd cluster that has replaced another through a restore or recovery.
 type successor struct {
 	podresult.Descent
 	id uint64
@@ -39,7 +39,8 @@ func successorsOf(c *state.Cluster, found []candidate) map[uint64]successor {
 	return all
 }
 
-// traceDescent dates the sources' clusters, and labels those that were replaced.
+// traceDescent records when each source's etcd cluster began, and marks the sources whose cluster was later replaced by
+// a restore or recovery.
 func traceDescent(c *state.Cluster, found []candidate) {
 	all := successorsOf(c, found)
 	for i := range found {

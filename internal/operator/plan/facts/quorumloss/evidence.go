@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 )
 
-// judgeSources compares what is left with the voters that the newest log names. If that is no majority, it weighs all
-// sources.
+// judgeSources compares the members that still have data with the voters that the newest raft log names. If they are no
+// majority, it ranks all volumes and archives as sources for a recovery, and sets e.Loss.
 func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, reports map[uint64]podresult.DataReport) {
 	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID}
 	var found []candidate
@@ -55,7 +55,8 @@ func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, report
 	e.Loss = new(withEarlyConsent(c, records.WithSource(loss, proposedSource(c, loss))))
 }
 
-// newestMembership returns the voters of the newest usable log, or else those of the latch, and all known names.
+// newestMembership returns the voters of the newest usable log, or else the members in the cluster's bootstrap record
+// (the latch), and all known member names.
 func newestMembership(c *state.Cluster, found []candidate) (voters []uint64, names map[uint64]string) {
 	voters, names = c.Latch.Launched, memberNames(c)
 	var newest *podresult.DataReport
@@ -99,8 +100,9 @@ func (e *Examination) majorityMayStart(found []candidate, voters []uint64) bool 
 	return len(unread) >= lacking
 }
 
-// withEarlyConsent applies a consent that was given to rebound volumes before they could be read.
-// Invariant: it covers only the best of those volumes, and only if no other source may be better.
+// withEarlyConsent applies an approval in spec.recovery that was given for restored copies of the volumes, before the
+// copies could be inspected.
+// Invariant: the approval covers only the best of those volumes, and only if no other source may be better.
 func withEarlyConsent(c *state.Cluster, loss state.QuorumLoss) state.QuorumLoss {
 	early, consent := loss, c.Object.Spec.Recovery
 	early.AnyVolume = true
@@ -112,7 +114,8 @@ func withEarlyConsent(c *state.Cluster, loss state.QuorumLoss) state.QuorumLoss 
 	return loss
 }
 
-// UninspectedLoss is the loss of a cluster that depends on rebound volumes, before any log is read.
+// UninspectedLoss is the loss of a cluster that has no majority without restored copies of its volumes, before any raft
+// log is read.
 func UninspectedLoss(c *state.Cluster) state.QuorumLoss {
 	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID, Uninspected: true}
 	var voters []uint64
@@ -176,14 +179,14 @@ func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]p
 	if c.Formed() && addedByHand(c, id) {
 		entry.Name, entry.Why = metadata.FormatID(id), reasons.AddedByHand
 	}
-	entry.Why = cmp.Or(entry.Why, withoutTrace(c))
+	entry.Why = cmp.Or(entry.Why, whyNothingRemains(c))
 	// The user confirms by name each member whose data exists but is unusable, because its log may be the newest.
 	entry.NodeDown = nodes.KnownToBeDown(c, entry.Node) && (!inspected || r.Empty)
 	return entry
 }
 
-// withoutTrace is the reason for a missing member of which nothing remains.
-func withoutTrace(c *state.Cluster) string {
+// whyNothingRemains is the reason given for a missing member of which nothing remains.
+func whyNothingRemains(c *state.Cluster) string {
 	if c.Ephemeral() {
 		return "its Pod was deleted along with its data"
 	}
@@ -207,7 +210,7 @@ func memberNames(c *state.Cluster) map[uint64]string {
 	return names
 }
 
-// addedByHand reports whether the member with this ID is unmanaged.
+// addedByHand reports whether the member with this ID was added to etcd by someone other than the operator.
 func addedByHand(c *state.Cluster, id uint64) bool {
 	return slices.ContainsFunc(c.Etcd.Unmanaged, func(m state.UnmanagedMember) bool { return m.ID == id })
 }

@@ -20,8 +20,8 @@ import (
 )
 
 // Examine determines whether so many voters have lost their data that the rest is not a majority. The number of voters
-// comes from the newest surviving log. The latch, which records every member that ever had a volume, only decides when
-// to check.
+// comes from the newest surviving log. The bootstrap record (the latch), which lists every member that ever had a
+// volume, only decides when to check.
 func Examine(c *state.Cluster) Examination {
 	var e Examination
 	if c.Etcd.Listed && !c.Hibernated() && health.DependsOnRebound(c) {
@@ -98,8 +98,8 @@ func remainingMembers(c *state.Cluster) (left []state.Member, suspected bool) {
 }
 
 // longWithoutLeader reports whether all remaining members are running but have had no leader for a long time. There may
-// be voters that the latch does not know, if it was lost and recreated from what remained. A majority of ephemeral
-// members only needs to reconnect, so the status must not advise deleting their Pods.
+// be voters that the bootstrap record (the latch) does not list, if the record was lost and recreated from what
+// remained. A majority of ephemeral members only needs to reconnect, so the status must not advise deleting their Pods.
 func (e *Examination) longWithoutLeader(c *state.Cluster, left []state.Member) bool {
 	if len(left) == 0 || (c.Ephemeral() && len(left) >= quorum.Majority(knownVoters(c.Latch, c.Replicas()))) {
 		return false
@@ -122,8 +122,8 @@ func waitsAlone(c *state.Cluster, m state.Member) bool {
 		!health.BusyWithDatabase(c, m) && nodes.DescribeIfDown(c, m.Pod.Node) == ""
 }
 
-// knownVoters is how many voters the latch knows. A recreated latch knows only those that remained, although there may
-// have been as many as the spec asks for.
+// knownVoters is how many voters the cluster's bootstrap record (the latch) lists. A recreated record lists only the
+// members that remained, although there may have been as many as the spec asks for.
 func knownVoters(l *state.Latch, wanted int) int {
 	if recreatedLatch := l.LogSince == ""; recreatedLatch {
 		return max(len(l.Launched), l.Size, wanted)
@@ -151,7 +151,7 @@ func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
 // reportOf returns the inspection report for the member's volume. If there is no valid one, it requests an inspection.
 func (e *Examination) reportOf(c *state.Cluster, m state.Member) (podresult.DataReport, bool) {
 	if c.Ephemeral() {
-		e.askForPod(c, m)
+		e.addEphemeralDoubt(c, m)
 		return podresult.DataReport{}, false
 	}
 	if VolumeBeingFilled(m) {
@@ -179,8 +179,9 @@ func (e *Examination) reportOf(c *state.Cluster, m state.Member) (podresult.Data
 	return podresult.DataReport{}, false
 }
 
-// askForPod reports on an ephemeral member, whose Pod only an administrator may delete.
-func (e *Examination) askForPod(c *state.Cluster, m state.Member) {
+// addEphemeralDoubt records why an ephemeral member's data cannot be judged yet. The data is in its Pod, which only an
+// administrator may delete.
+func (e *Examination) addEphemeralDoubt(c *state.Cluster, m state.Member) {
 	switch {
 	case m.Pod == nil:
 		e.addDoubt("%s has no Pod yet", m.Name)
@@ -191,7 +192,8 @@ func (e *Examination) askForPod(c *state.Cluster, m state.Member) {
 	}
 }
 
-// mayServeSoon reports whether the member in the Pod may serve soon.
+// mayServeSoon reports whether the member in the Pod may serve soon, and if so adds a doubt and schedules another
+// check.
 func (e *Examination) mayServeSoon(c *state.Cluster, p state.Pod) bool {
 	left := MayServeIn(c, p)
 	if left > 0 {
@@ -201,9 +203,9 @@ func (e *Examination) mayServeSoon(c *state.Cluster, p state.Pod) bool {
 	return left > 0
 }
 
-// MayServeIn is how much longer a recently started or created Pod is given to start serving. One whose etcd has exited
-// is inspected immediately, unless the data exists only in the Pod. Then only its own etcd can bring the data back, and
-// it gets a limited time to keep trying.
+// MayServeIn is how much longer a recently started or created Pod is given to start serving. A Pod whose etcd has
+// exited is inspected immediately, unless the data exists only in the Pod. Then only its own etcd can bring the data
+// back, and it gets a limited time to keep trying.
 func MayServeIn(c *state.Cluster, p state.Pod) time.Duration {
 	onlyThere := c.Ephemeral() || remedy.HoldsLostVolume(c, p)
 	switch {
@@ -229,7 +231,8 @@ func ranAfterInspection(m state.Member, i state.Inspection) bool {
 		p.RunningSince.After(i.Ended)
 }
 
-// InspectionNode is where the volume is in use, or may be: a volume is attached to one node at a time.
+// InspectionNode returns the node on which to inspect the member's volume. That is the node where the volume is or may
+// be in use, because a volume is attached to one node at a time.
 func InspectionNode(c *state.Cluster, m state.Member) string {
 	if m.Pod != nil && m.Pod.Node != "" {
 		return m.Pod.Node
@@ -237,7 +240,7 @@ func InspectionNode(c *state.Cluster, m state.Member) string {
 	return nodes.RequiredNode(c, m)
 }
 
-// Current is the loss that is currently proven or being recovered from; nil if there is none.
+// Current is the quorum loss that is currently proven or being recovered from; nil if there is none.
 func Current(c *state.Cluster) *state.QuorumLoss {
 	switch r := c.ActiveReseed(); {
 	case r == nil, restores.Pending(c):

@@ -27,8 +27,9 @@ func findRival(f candidate, ranked []candidate) state.Rival {
 	return state.Rival{}
 }
 
-// mayHaveForked reports whether a good archive outranks a restored volume, although no volume is known to share the
-// archive's history. The volume has then lost the vote, or a compaction prevents the comparison.
+// mayHaveForked reports whether a restored volume may have writes that a good archive lacks: the archive ranks higher,
+// but no volume is known to share the archive's history. The volume has then been contradicted by other sources, or a
+// compaction prevents the comparison.
 func mayHaveForked(archive, volume candidate, all []candidate) bool {
 	confirms := func(f candidate) bool { return f.Volume != nil && slices.Contains(archive.check.Witnesses, f.Name) }
 	good := archive.Archive != nil && archive.State == v1alpha1.SourceGood
@@ -37,7 +38,7 @@ func mayHaveForked(archive, volume candidate, all []candidate) bool {
 	return good && restored && volume.Revision > 1 && outranked && !slices.ContainsFunc(all, confirms)
 }
 
-// forkedSource returns the best source if that source has a rival, and otherwise nil.
+// forkedSource returns the best source if that source is on one side of a forked history, and otherwise nil.
 func forkedSource(loss state.QuorumLoss) *state.DataSource {
 	if len(loss.Sources) == 0 || loss.Sources[0].Rival.Source == "" {
 		return nil

@@ -25,17 +25,17 @@ const maxHashed = 8
 
 // Examination is what is known about a quorum that may be permanently lost.
 type Examination struct {
-	// Loss is proven; nil otherwise.
+	// Loss is the quorum loss with its recovery plan, or nil if no loss is proven.
 	Loss *state.QuorumLoss
-	// Doubts says what has to be known before it can be.
+	// Doubts says what has to be known before a loss can be proven.
 	Doubts reasons.Problems
-	// ToInspect are the inspections to start, and stale are the inspection Pods whose reports are outdated.
+	// ToInspect are the inspections to start, and StalePods are the inspection Pods whose reports are outdated.
 	ToInspect []steps.Step
 	StalePods []string
 	Wake      time.Duration
 }
 
-// addDoubt adds something that must be known first, and that resolves itself.
+// addDoubt adds an open question that keeps a loss from being proven, and that needs no administrator.
 func (e *Examination) addDoubt(format string, args ...any) {
 	e.addDoubtWithAdvice(reasons.NoAction, format, args...)
 }
@@ -45,11 +45,11 @@ func (e *Examination) addDoubtWithAdvice(do reasons.Action, format string, args 
 	e.Doubts = append(e.Doubts, reasons.Wait(v1alpha1.ReasonQuorumLost, fmt.Sprintf(format, args...)).Do(do))
 }
 
-// InspectionTarget is a source, and the Pod that reads it.
+// InspectionTarget is a volume or archive that a recovery could start from, and the Pod that reads it.
 type InspectionTarget struct {
-	// source is its name in the plan, and what its name in a sentence.
+	// source is the name of the volume or archive in the recovery plan, and what describes it in a message.
 	source, what string
-	// pod and spec are the name and the jobs.HelperSpec of the Pod that step creates.
+	// pod and Spec are the name and the jobs.HelperSpec of the Pod that step creates.
 	pod, Spec string
 	step      steps.Step
 	// outdated means that the existing Pod's report no longer counts.
@@ -112,7 +112,8 @@ func inspectionOf(c *state.Cluster, pod string) *state.Inspection {
 	return nil
 }
 
-// readSource returns the report on a source. If there is no valid one, it requests an inspection and adds a doubt.
+// readSource returns the inspection report on a volume or archive. If there is no valid report, it requests an
+// inspection and adds a doubt.
 func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (podresult.DataReport, bool) {
 	var progress string
 	switch i := inspectionOf(c, t.pod); {
@@ -147,8 +148,8 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (podresul
 	return podresult.DataReport{}, false
 }
 
-// MustRepeat reports whether an inspection is replaced now: an earlier release made it, it found nothing usable and its
-// spec or Secret was corrected since, or it came to no result a while ago.
+// MustRepeat reports whether an inspection Pod must be replaced now: an earlier release made it, it found nothing
+// usable and its spec or Secret was corrected since, or it came to no result a while ago.
 func (e *Examination) MustRepeat(c *state.Cluster, i state.Inspection, spec string) bool {
 	switch r := i.Report; {
 	case r != nil && r.IsUsable():

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// NoSourceProposed reports whether the sources are known, and none is proposed.
+// NoSourceProposed reports whether the sources for a recovery are known, but the user must choose among them.
 func NoSourceProposed(loss state.QuorumLoss) bool { return len(loss.Sources) > 0 && loss.Source == "" }
 
 // DescribePlan describes what the recovery does, in full sentences.
@@ -32,7 +32,7 @@ func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	} else {
 		plan = append(plan, fmt.Sprintf("If you approve the source %q, %s without data.", state.EmptySource,
 			"a cluster of "+state.Count(c.Replicas(), "member")+" starts"))
-		plan = append(plan, openAliases(c)...)
+		plan = append(plan, warnAboutOpenAliases(c)...)
 	}
 	switch {
 	case c.TLS != nil && c.TLS.Managed:
@@ -41,11 +41,12 @@ func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 		plan = append(plan, "The certificates are issued externally and do not change: replace their CA at the issuer to "+
 			"lock out old clients.")
 	}
-	return append(plan, inspectAgain(c, loss)...)
+	return append(plan, describeReinspection(c, loss)...)
 }
 
-// inspectAgain says how to include the revisions after a hole in an archive. The operator cannot notice its repair.
-func inspectAgain(c *state.Cluster, loss state.QuorumLoss) []string {
+// describeReinspection says how to include the revisions after a hole in an archive. The operator cannot notice its
+// repair.
+func describeReinspection(c *state.Cluster, loss state.QuorumLoss) []string {
 	for _, s := range loss.Sources {
 		if s.Reached > s.Revision && c.ActiveReseed() == nil {
 			name := strings.TrimPrefix(s.Name, state.ArchivePrefix)
@@ -57,8 +58,8 @@ func inspectAgain(c *state.Cluster, loss state.QuorumLoss) []string {
 	return nil
 }
 
-// openAliases warns about Services that the operator cannot close while an empty cluster forms.
-func openAliases(c *state.Cluster) []string {
+// warnAboutOpenAliases warns about Services that the operator cannot close while an empty cluster forms.
+func warnAboutOpenAliases(c *state.Cluster) []string {
 	var names []string
 	for _, a := range c.Aliases {
 		if a.Foreign && a.Switch == "" {

@@ -14,7 +14,7 @@ import (
 
 // Obstacle says why the new cluster cannot take the data of a source, and the edit that removes that limit. Both are
 // empty if it can.
-// Invariant: a limit of the target changes neither the state nor the rank of a source.
+// Invariant: a limit of the new cluster changes neither the state nor the rank of a source.
 func Obstacle(c *state.Cluster, s *state.DataSource) (why string, do reasons.Action) {
 	if s == nil || s.Size == 0 {
 		return "", reasons.NoAction
@@ -31,11 +31,12 @@ func Obstacle(c *state.Cluster, s *state.DataSource) (why string, do reasons.Act
 		return "", reasons.NoAction
 	}
 	return fmt.Sprintf("has a database of %s, and the spec allows %s", state.FormatBytes(s.Size), state.FormatBytes(room)),
-		reasons.MakeRoomForSource.With(c.Object.Namespace, c.Object.Name, editFor(c, s.Size, size))
+		reasons.MakeRoomForSource.With(c.Object.Namespace, c.Object.Name, specEditToFit(c, s.Size, size))
 }
 
-// editFor returns the fields of a spec in which the database fills at most three quarters of the quota.
-func editFor(c *state.Cluster, database, allowed int64) string {
+// specEditToFit returns, as JSON, the spec fields to change so that the database fills at most three quarters of the
+// quota.
+func specEditToFit(c *state.Cluster, database, allowed int64) string {
 	const gib = 1 << 30
 	quota := database / 3 * 4
 	size := max((quota/2*5+gib-1)/gib*gib, allowed)

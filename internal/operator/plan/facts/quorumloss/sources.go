@@ -20,14 +20,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 )
 
-// candidate is a source together with what its inspection found.
+// candidate is a volume or archive that a recovery could start from, together with what its inspection found.
 type candidate struct {
 	state.DataSource
 	report podresult.DataReport
 	check  podresult.DataCheck
-	// successors is how many clusters are known to have followed its own.
+	// successors is how many restores and recoveries are known to have come after the source's cluster.
 	successors int
-	// began is when a restore or recovery created its cluster; zero if none did.
+	// began is when a restore or recovery created the source's cluster; zero if none did.
 	began time.Time
 }
 
@@ -83,7 +83,8 @@ func unattachableCandidates(c *state.Cluster) []candidate {
 
 const needsVolumes = "it was not read, because only a cluster with volumes can start from existing data"
 
-// retainedCandidates inspects the PVCs that belong to no member. Those of former members are a last resort.
+// retainedCandidates inspects the PVCs that belong to no member. The PVCs of removed members are included only if
+// lastResort is set.
 func (e *Examination) retainedCandidates(c *state.Cluster, lastResort bool) []candidate {
 	var found []candidate
 	for _, v := range c.Retained {
@@ -124,7 +125,8 @@ func retainedCandidate(c *state.Cluster, v state.Volume, r podresult.DataReport)
 
 const notUploaded = "its archiver holds writes that are not uploaded yet, so keep that Pod"
 
-// archiveCandidates inspects the archives. They come last, so that they can be compared at the volumes' revisions.
+// archiveCandidates inspects the archives. Archives are read after the volumes, so that they can be compared at the
+// volumes' revisions.
 func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
 	var found []candidate
 	for _, a := range c.ArchiveSources {

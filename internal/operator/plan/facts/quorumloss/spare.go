@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 )
 
-// SpareVolumesNeeded describes the hand-made volumes without which the recovered cluster cannot serve, and reports
-// whether they are missing. It is empty if volumes are provisioned. One Pod copies from the old volume to the new one,
-// so a single node must reach both.
+// SpareVolumesNeeded describes the statically provisioned PersistentVolumes without which the recovered cluster cannot
+// serve, and reports whether they are missing. The description is empty if volumes are provisioned dynamically. One Pod
+// copies from the old volume to the new one, so a single node must reach both.
 func SpareVolumesNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, missing bool) {
 	c = member.ClusterFor(c, state.NewCluster)
 	class, size := c.NewVolumeClass(), member.StorageSize(c.Object)
@@ -36,7 +36,7 @@ func SpareVolumesNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, m
 		&size, where), certain && c.Supplies[class].CountFitting(size.Value(), nodes...) < count
 }
 
-// sparePlan is the part of a recovery's plan that is about hand-made volumes.
+// sparePlan is the part of a recovery's plan that is about statically provisioned PersistentVolumes.
 func sparePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	const others = " Each member that joins later needs a free PersistentVolume, too."
 	switch need, missing := SpareVolumesNeeded(c, loss); {

@@ -57,7 +57,7 @@ func RequestReplacement(c *state.Cluster, m state.Member) string {
 		c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationReplaceMember, metadata.FormatID(m.ID))
 }
 
-// RequestReplacementWithPlugin is RequestReplacement with the plugin.
+// RequestReplacementWithPlugin is the kubectl quorate command that requests the replacement of the member.
 func RequestReplacementWithPlugin(c *state.Cluster, m state.Member) string {
 	return fmt.Sprintf("kubectl quorate replace %s %s -n %s", c.Object.Name, m.Name, c.Object.Namespace)
 }
@@ -65,7 +65,7 @@ func RequestReplacementWithPlugin(c *state.Cluster, m state.Member) string {
 // mountTime is how long a Pod may wait for a node, its volumes and its image before the status says where to look.
 const mountTime = 2 * time.Minute
 
-// WaitsLong reports whether the Pod has been waiting for at least mountTime.
+// WaitsLong reports whether the Pod has been waiting for a node, its volumes or its image for at least mountTime.
 func WaitsLong(c *state.Cluster, p *state.Pod) bool {
 	return p != nil && !p.Running && c.Now.Sub(p.AwaitedSince()) >= mountTime && c.Now.Sub(p.NotReadySince) >= mountTime
 }

@@ -70,8 +70,8 @@ func suspicionRank(c *state.Cluster, m state.Member) int {
 }
 
 // JoinsInOutage reports whether the member is a learner of a cluster that does not serve. etcd lists no learners then,
-// but a member that was added after the bootstrap gets no vote before it has run. Whatever is wrong with it, it has not
-// caused the outage.
+// but a member that was added after the bootstrap gets no vote before it has run. Whatever is wrong with such a member,
+// it has not caused the outage.
 func JoinsInOutage(c *state.Cluster, m state.Member) bool {
 	if !c.Formed() || c.Etcd.Serving || !m.NeverAnswered() || health.DataMissing(c, m) {
 		return false

@@ -14,7 +14,7 @@ import (
 )
 
 // ExplainVolumeQuota completes the problem of a PVC that a ResourceQuota refuses. The error counts only that PVC, so a
-// quota that was raised by as much would refuse the next one.
+// quota that was raised by as much would refuse the next PVC.
 func ExplainVolumeQuota(c *state.Cluster, p reasons.Problem) reasons.Problem {
 	count := countVolumesToCreate(c)
 	var lacking, limits []string

@@ -11,9 +11,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Pending reports whether a restore is going to replace a formed cluster, but does not have its data yet. Until
-// it does, that cluster is repaired and reported like any other. Only two things wait, because they cannot be undone
-// and the restore makes them pointless: a change of etcd's minor version, and a recovery from a quorum loss.
+// Pending reports whether a restore is going to replace a cluster that has already served, but has not fetched the
+// backup yet. Until then, the existing cluster is repaired and reported like any other. Only two things wait, because
+// they cannot be undone and the restore makes them pointless: a change of etcd's minor version, and a recovery from a
+// quorum loss.
 func Pending(c *state.Cluster) bool {
 	switch r := c.ActiveReseed(); {
 	case !c.Formed():
@@ -40,8 +41,8 @@ func StopsMembers(c *state.Cluster) bool {
 // as down.
 const firstStartTime = time.Minute
 
-// FirstStart describes a cluster whose latch has just switched to restored or copied data that is not served yet. The
-// reason is empty for any other cluster.
+// FirstStart returns the condition reason and message for a cluster that has just switched to restored or copied data
+// that is not served yet. The reason is empty for any other cluster.
 func FirstStart(c *state.Cluster) (reason, message string) {
 	if c.Latch == nil || c.Etcd.Serving || c.Now.Sub(c.Latch.Since) >= firstStartTime {
 		return "", ""

@@ -5,7 +5,7 @@ import (
 )
 
 // ResumesFrom describes the volumes, such as "3 retained volumes", from which a recreated EtcdCluster resumes. It is
-// empty once that has served, and for any other cluster.
+// empty once the cluster has served, and for any other cluster.
 func ResumesFrom(c *state.Cluster) string {
 	if !c.Formed() || c.Etcd.Serving || c.LastReport().HasEndpoints ||
 		!c.Latch.Since.Before(c.Object.CreationTimestamp.Time) {

@@ -19,8 +19,9 @@ func WantedQuota(c *state.Cluster) int64 {
 	return member.QuotaBackendBytes(c.Object, SmallestVolumeSize(c))
 }
 
-// StartingQuota is the quota, in bytes, that a member starts with: the spec's, unless that is on hold. Then it is the
-// size of the volumes, or the quota that the others run with. A quota derived from the volumes is never on hold.
+// StartingQuota is the quota, in bytes, that a member starts with: the spec's, unless that quota is on hold. If it
+// exceeds the volumes, the result is the size of the smallest volume. If a database is too large for it, the result is
+// the quota that the members run with. A quota derived from the volumes is never on hold.
 func StartingQuota(c *state.Cluster) int64 {
 	quota := WantedQuota(c)
 	if member.DerivesQuota(c.Object) && !c.Ephemeral() {
@@ -44,8 +45,8 @@ func QuotaAheadOfVolumes(c *state.Cluster, quota int64) bool {
 }
 
 // TooLargeForQuota are the members whose database file uses too much of the quota, or that are running but do not
-// report their size. One that already has this quota blocks nothing: a new member's file, written from the log, may be
-// larger than all others.
+// report their size. A member that already has this quota blocks nothing: a new member's file, written from the log,
+// may be larger than all others.
 func TooLargeForQuota(c *state.Cluster, quota int64) []state.Member {
 	return c.MembersWith(func(m state.Member) bool {
 		if m.Quota() == quota {

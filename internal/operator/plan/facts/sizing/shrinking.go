@@ -12,14 +12,15 @@ const (
 	// RoomyPercent is the most of a smaller volume's limit that the database file may use for a relocation to begin.
 	// The database needs room to grow.
 	RoomyPercent = 50
-	// tightPercent is where the relocation is abandoned, and all volumes are expanded to the largest size again.
+	// tightPercent is the share of a smaller volume's limit at which the move to smaller volumes is abandoned, and all
+	// volumes are expanded to the largest size again.
 	tightPercent = 80
 )
 
 // Fit is what is known of whether the data fits on volumes of the size in the spec.
 type Fit int
 
-// The answers.
+// The values of Fit.
 const (
 	dataUnknown Fit = iota
 	DataFits
@@ -34,8 +35,8 @@ func IsOversized(c *state.Cluster, v state.Volume) bool {
 		v.SizeInSpec > volumes.SpecSize(c)
 }
 
-// LargestInSpec is the SizeInSpec for a volume that is sized like the others: the spec's size, or the largest that they
-// record.
+// LargestInSpec returns the largest storage.size that the spec asks for now, or asked for when a current volume was
+// sized. A new volume that is as large as the others records this value as its SizeInSpec.
 func LargestInSpec(c *state.Cluster) int64 {
 	largest := volumes.SpecSize(c)
 	for _, v := range volumes.InUse(c) {
@@ -49,9 +50,9 @@ func HasOversizedVolumes(c *state.Cluster) bool {
 	return slices.ContainsFunc(volumes.InUse(c), func(v state.Volume) bool { return IsOversized(c, v) })
 }
 
-// FitOnSpecSize judges by the database files of the members that respond, because a new member gets a copy of the
-// leader's file, including free pages. Once a volume has the smaller size, the threshold is higher, so that members are
-// not relocated back and forth.
+// FitOnSpecSize says whether the data fits on volumes of the size in the spec. It judges by the database files of the
+// members that respond, because a new member gets a copy of the leader's file, including free pages. Once a volume has
+// the smaller size, the threshold is higher, so that members are not relocated back and forth.
 func FitOnSpecSize(c *state.Cluster) Fit {
 	percentage, verdict := int64(RoomyPercent), dataUnknown
 	for _, v := range volumes.InUse(c) {

@@ -65,7 +65,8 @@ func StoppedByFullVolume(m state.Member) bool {
 		(since.IsZero() || m.Pod.LastExit.At.After(since.Add(fullAgain)))
 }
 
-// CrashesOnFullVolume is like StoppedByFullVolume, but also holds while the kubelet tries the container again.
+// CrashesOnFullVolume reports whether etcd crashed because the member's volume is full. Unlike StoppedByFullVolume, it
+// is also true while the kubelet tries the container again.
 func CrashesOnFullVolume(m state.Member) bool {
 	p := m.Pod
 	return p != nil && m.Volume != nil && !p.Ready && p.LastExit != nil &&
@@ -78,7 +79,8 @@ func DownOnFullVolumes(c *state.Cluster) bool {
 	return full > 0 && c.Formed() && !c.Etcd.Serving && len(c.Members)-full < quorum.Majority(len(c.Latch.Launched))
 }
 
-// NeedsNewVolume reports whether the member's volume is full, its expansion has failed, and a new one would be larger.
+// NeedsNewVolume reports whether the member's volume is full, its expansion has failed, and a new volume would be
+// larger.
 func NeedsNewVolume(c *state.Cluster, m state.Member) bool {
 	return CrashesOnFullVolume(m) && m.Volume.Capacity < CommonVolumeSize(c) && c.Remembered().ExpansionFailed
 }
@@ -88,8 +90,8 @@ func VolumesGrowing(c *state.Cluster) bool {
 	return slices.ContainsFunc(volumes.InUse(c), state.Volume.Growing)
 }
 
-// RoomBesideLog is what a database file may take of a volume, in bytes: the rest is for the write-ahead log, and as
-// much for what a defragmentation or a snapshot writes.
+// RoomBesideLog is how many bytes of a volume the database file may use. Half of the rest is for the write-ahead log,
+// and half for what a defragmentation or a snapshot writes.
 func RoomBesideLog(volumeSize int64) int64 { return volumeSize - 2*member.LogRoom(volumeSize) }
 
 // StorageBytes is the total space for each member's data.
@@ -97,7 +99,8 @@ func StorageBytes(c *state.Cluster) int64 {
 	return member.StorageBytes(c.Object, SmallestVolumeSize(c))
 }
 
-// SizeUntil is the first size, in steps, that is enough; limit at most.
+// SizeUntil grows size in the steps of NextSize, and returns the first size that is enough or reaches limit. The result
+// can exceed limit.
 func SizeUntil(size, limit int64, enough func(int64) bool) int64 {
 	for next := size; ; {
 		if next = NextSize(next); enough(next) || next >= limit {
@@ -106,8 +109,8 @@ func SizeUntil(size, limit int64, enough func(int64) bool) int64 {
 	}
 }
 
-// NextSize is the next size: 50% and at least 1 GiB more, in whole GiB. Cloud providers allow only a few changes to a
-// volume per day, so many small steps would end in waiting.
+// NextSize is the size to which a volume is expanded next: 50% and at least 1 GiB more, in whole GiB. Cloud providers
+// allow only a few changes to a volume per day, so many small steps would end in waiting.
 func NextSize(size int64) int64 {
 	const gib = 1 << 30
 	return (max(size/2*3, size+gib) + gib - 1) / gib * gib
@@ -127,8 +130,8 @@ func ForData(c *state.Cluster, bytes int64) int64 {
 	return min(SizeUntil(size, limit, enough), limit)
 }
 
-// ForSource is the size of the volume for a recovery; 0 if the usual size will do. A volume's data needs no larger one
-// than it is on.
+// ForSource is the size of the volume for a recovery; 0 if the usual size will do. Data that comes from a volume needs
+// no more space than that volume has.
 func ForSource(c *state.Cluster, s *state.DataSource) int64 {
 	if s == nil {
 		return 0

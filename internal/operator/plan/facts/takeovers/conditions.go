@@ -32,7 +32,8 @@ func OriginOfSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
 	return &state.TakeoverOrigin{Endpoints: spec.Endpoints, ClientSecret: spec.ClientSecret}
 }
 
-// ConsentsTo reports whether spec.adopt.takeOver names the cluster of the trial copy.
+// ConsentsTo reports whether the user has approved the takeover: spec.adopt.takeOver names the etcd cluster that the
+// trial copy read.
 func ConsentsTo(c *state.Cluster, trial *state.Trial) bool {
 	spec := c.Object.Spec.Adopt
 	if spec == nil || trial == nil {
@@ -42,7 +43,8 @@ func ConsentsTo(c *state.Cluster, trial *state.Trial) bool {
 	return err == nil && id == trial.ClusterID
 }
 
-// TrialOutdated reports whether the trial needs another record or another volume.
+// TrialOutdated reports whether a takeover's trial copy must start over, because the source, the etcd version, or the
+// size, member or class of its volume no longer matches the spec.
 func TrialOutdated(c *state.Cluster, r *state.Reseed) bool {
 	v := r.Volume
 	return !equality.Semantic.DeepEqual(OriginOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
@@ -51,8 +53,9 @@ func TrialOutdated(c *state.Cluster, r *state.Reseed) bool {
 			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")))
 }
 
-// WhyUnfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
-// Invariant: a takeover neither opens a source that has authentication, nor locks out the clients of one that has none.
+// WhyUnfit says why the source etcd cannot be taken over by this cluster, and what to do. Both are empty if it can.
+// Invariant: a takeover neither turns off the authentication of a source, nor locks out the clients of a source that
+// has none.
 func WhyUnfit(c *state.Cluster, source podresult.SourceReport) (why string, do reasons.Action) {
 	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
 	var hidden []string
@@ -89,7 +92,8 @@ func SpecAgainstTrial(c *state.Cluster, t *state.Trial) (why string, do reasons.
 	return why, do
 }
 
-// NotReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
+// NotReadyToFence says what would make the takeover fail once the source's writes are blocked (fenced), although the
+// trial copy succeeded, and what to do.
 func NotReadyToFence(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
 	source := SourceOf(c)
 	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
@@ -127,7 +131,7 @@ func PatchAdopt(c *state.Cluster, field, value string) string {
 		c.Object.Namespace, c.Object.Name, field, value)
 }
 
-// RetryCommand withdraws the consent of a canceled takeover, after which a new trial copy is made.
+// RetryCommand is the command that withdraws the approval of a canceled takeover, after which a new trial copy is made.
 func RetryCommand(c *state.Cluster) string { return PatchAdopt(c, "takeOver", "null") }
 
 // switchTime is roughly what a takeover takes besides the copy: to stop the source, to start the first member, and for
@@ -137,7 +141,7 @@ const switchTime = 10 * time.Second
 // ExpectedPause estimates how long clients cannot write.
 func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
 
-// CancelReason says why a takeover that has the consent must not finish; empty if it may.
+// CancelReason says why an approved takeover must not finish; empty if it may.
 func CancelReason(c *state.Cluster, r *state.Reseed) string {
 	switch t, s := r.Takeover, r.SeedPod; {
 	case t.Canceled != "":
@@ -161,7 +165,7 @@ func CancelReason(c *state.Cluster, r *state.Reseed) string {
 }
 
 // specChanged reports whether the spec no longer fits the takeover.
-// Invariant: the copy starts with today's authentication.
+// Invariant: the copy starts with the authentication that the spec now asks for.
 func specChanged(c *state.Cluster, r *state.Reseed) bool {
 	why, _ := WhyUnfit(c, r.Takeover.Trial.SourceReport)
 	unusable, _ := unusableForClients(c, r.Takeover.Trial)
@@ -171,8 +175,9 @@ func specChanged(c *state.Cluster, r *state.Reseed) bool {
 		restores.HasOutdatedAuthentication(c, r)
 }
 
-// pauseOverdue reports whether maxPause is over. While the Pod fails or the source cannot be asked, there may be a
-// fence that the operator has not seen, so the time then counts from the Pod's creation.
+// pauseOverdue reports whether spec.adopt.maxPause is over. While the copying Pod fails or the source cannot be asked,
+// the source's writes may be blocked (fenced) without the operator having seen that, so the time then counts from the
+// Pod's creation.
 func pauseOverdue(c *state.Cluster, r *state.Reseed) bool {
 	deadline := c.PauseDeadline(r)
 	if s := r.SeedPod; deadline.IsZero() && s != nil && (s.Failure != "" || SourceOf(c).Err != "") {
@@ -188,7 +193,7 @@ func lastFailure(s *state.SeedPod) string {
 	return ": " + strings.TrimRight(s.Failure, ". ")
 }
 
-// copyOutdated says why the final copy must not start; empty if it may.
+// copyOutdated says why the new cluster must not start from the takeover's final copy; empty if it may.
 func copyOutdated(c *state.Cluster, r *state.Reseed) string {
 	unusable, _ := WhyUnfit(c, *r.Takeover.Copy)
 	// Invariant: the last answer of the source showed the fence and the copy's revisions.
@@ -236,8 +241,8 @@ func PodNamesRefusal(c *state.Cluster) (why string, do reasons.Action) {
 	return "", reasons.NoAction
 }
 
-// SourceOf returns what is known about the source. Without an observation, nothing is proven and nothing is
-// silent.
+// SourceOf returns what is known about the etcd that is taken over. Without an observation the result is the zero
+// value, in which no member of the source is known to answer or to have stopped.
 func SourceOf(c *state.Cluster) state.TakeoverSource {
 	return ptr.Deref(c.Source, state.TakeoverSource{})
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// unusableForClients says what is certain to fail for the source's clients after the takeover, and what to do. It
-// refuses the takeover before the fence, and cancels it behind the fence.
+// unusableForClients says what is certain to fail for the source's clients after the takeover, and what to do. Such a
+// problem refuses a takeover that has not blocked the source's writes yet, and cancels a takeover that has.
 func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
 	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
 		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead))
@@ -47,8 +47,9 @@ func JoinTruncated(items []string) string {
 	return strings.Join(items, ", ")
 }
 
-// uncoveredHosts returns the hosts that the source's certificate is valid for, and the new one is not: those that lead
-// to this cluster through an alias, and all others. Both are empty while one of the certificates is unknown.
+// uncoveredHosts returns the hosts that the source's certificate is valid for, and this cluster's certificate is not:
+// the hosts that lead to this cluster through an alias, and all others. Both are empty while one of the certificates is
+// unknown.
 func uncoveredHosts(c *state.Cluster, t *state.Trial) (carried, others []string) {
 	if c.TLS == nil || !c.TLS.Certificates[state.ServerCertificate].Exists {
 		return nil, nil
@@ -85,7 +86,8 @@ func hostOf(address string) string {
 	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
 }
 
-// ReviewAdvice is the advice after a canceled takeover whose fence let any user change users and roles.
+// ReviewAdvice is the advice after a canceled takeover in which blocking the source's writes (the fence) let any user
+// change users and roles.
 func ReviewAdvice(t *state.Trial) reasons.Action {
 	if t == nil || !skipsPermissions(t) {
 		return reasons.NoAction

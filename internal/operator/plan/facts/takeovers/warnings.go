@@ -44,7 +44,8 @@ func TrialWarnings(c *state.Cluster, t *state.Trial) []v1alpha1.TakeOverWarning 
 	return all
 }
 
-// WarningsInBrief continues a sentence with the reasons of the warnings.
+// WarningsInBrief returns a clause that lists the reasons of TrialWarnings, to append to a sentence; empty without
+// warnings.
 func WarningsInBrief(c *state.Cluster, t *state.Trial) string {
 	var names []string
 	for _, w := range TrialWarnings(c, t) {
@@ -154,8 +155,8 @@ func quotaWarning(c *state.Cluster, t *state.Trial) string {
 		"increase storage.size or etcd.quotaBackendBytes.", state.FormatBytes(quota), before, state.FormatBytes(t.Size), used)
 }
 
-// byManager groups objects into phrases such as "Service a, Service b (Helm release shop)".
-func byManager(objects []state.ManagedObject) string {
+// describeByManager groups objects into phrases such as "Service a, Service b (Helm release shop)".
+func describeByManager(objects []state.ManagedObject) string {
 	var tools []string
 	managed := map[string][]string{}
 	for _, o := range objects {
@@ -175,9 +176,9 @@ func servicesWarning(c *state.Cluster, _ *state.Trial) string {
 	if len(services) == 0 {
 		return ""
 	}
-	return "Another tool manages " + byManager(services) + ". It may start the source again, and lead clients back " +
-		"to it, unless kubectl quorate adopt stops a StatefulSet of Helm or Argo CD. Otherwise, keep it from " +
-		"reconciling the source until you have removed the source from it."
+	return "Another tool manages " + describeByManager(services) + ". It may start the source again, and lead " +
+		"clients back to it, unless kubectl quorate adopt stops a StatefulSet of Helm or Argo CD. Otherwise, keep " +
+		"it from reconciling the source until you have removed the source from it."
 }
 
 func needsWarning(c *state.Cluster, _ *state.Trial) string {
@@ -185,7 +186,7 @@ func needsWarning(c *state.Cluster, _ *state.Trial) string {
 	if len(needs) == 0 {
 		return ""
 	}
-	return "The spec needs objects that may be deleted together with the source: " + byManager(needs) + ". Use " +
+	return "The spec needs objects that may be deleted together with the source: " + describeByManager(needs) + ". Use " +
 		"copies of your own, or make sure that they are kept."
 }
 

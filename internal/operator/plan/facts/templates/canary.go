@@ -11,7 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
-// ProvenBy is what the proven template becomes if the member stays healthy.
+// ProvenBy returns what the proven template becomes if the member stays healthy. The proven template holds the settings
+// that a member is known to run with, and a failed rollout returns to it.
 // Invariant: the Pod's settings stay unproven while they leave a voter without a node, because that voter needs a
 // template to go back to.
 func ProvenBy(c *state.Cluster, m state.Member) string {
@@ -22,8 +23,8 @@ func ProvenBy(c *state.Cluster, m state.Member) string {
 	return member.Prove(c.Latch.Template, member.SpecTemplate(c), d, volumes.ClassMismatch(c, m.Volume) == "")
 }
 
-// TryingSpec reports whether the member is a canary whose result is open. One whose node has no room for a resize is
-// not, because it may wait for days.
+// TryingSpec reports whether the member is the first to run a new spec (the canary), and it is not known yet whether
+// the spec works. A healthy member whose node has no room for a resize does not count, because it may wait for days.
 func TryingSpec(c *state.Cluster, m state.Member) bool {
 	return c.Latch.Canaries.Has(m.Name) &&
 		(m.Health != state.Healthy || (ProvenBy(c, m) != c.Latch.Template && !m.Pod.Resize.Harmless))
@@ -39,7 +40,8 @@ func OtherCanary(c *state.Cluster, m state.Member) string {
 	return ""
 }
 
-// UrgentWork names what goes before the rollout of an unproven template; empty if nothing does.
+// UrgentWork names the work that must finish before a member may try a new spec, such as "the restore"; empty if
+// nothing does.
 func UrgentWork(c *state.Cluster) string {
 	switch {
 	case c.Hibernated():
@@ -63,8 +65,8 @@ func UrgentWork(c *state.Cluster) string {
 	return ""
 }
 
-// RolloutRetryAt is when the rollout may try the spec again. It is false after the third failure, when the user must
-// ask.
+// RolloutRetryAt is when the rollout may try the spec again. The second result is false after the third failure, when
+// the user must request another attempt.
 func RolloutRetryAt(canaries state.Canaries) (time.Time, bool) {
 	if canaries.Failures == 0 {
 		return time.Time{}, true
@@ -75,7 +77,8 @@ func RolloutRetryAt(canaries state.Canaries) (time.Time, bool) {
 // SpecValid reports whether members can be created from the spec.
 func SpecValid(c *state.Cluster) bool { return len(member.Validate(c.Object, c.Version())) == 0 }
 
-// RolloutHeld reports whether the spec is unproven, and no further member may try it now.
+// RolloutHeld reports whether the spec has changes that are not known to work yet, and no further member may try it
+// now.
 func RolloutHeld(c *state.Cluster) bool {
 	if c.Latch == nil || c.Latch.Canaries.Spec == "" {
 		return false
@@ -85,8 +88,9 @@ func RolloutHeld(c *state.Cluster) bool {
 	return !retried || backsOff || UrgentWork(c) != "" || AnyColocated(c)
 }
 
-// RolloutTarget returns the cluster with the spec that a rollout brings the member to. A held rollout does not take
-// back a member that has moved apart.
+// RolloutTarget returns the cluster with the spec that a rollout brings the member to. While a rollout is held, that is
+// the last spec known to work, except for a canary and for a member that already follows the new rules to keep members
+// apart.
 func RolloutTarget(c *state.Cluster, m state.Member) *state.Cluster {
 	if RolloutHeld(c) && !hasMovedApart(c, m) {
 		return member.ClusterFor(c, m.Name)

@@ -20,7 +20,8 @@ func IsColocated(c *state.Cluster, m state.Member) bool {
 	return needsNewPod && volumes.ClassMismatch(c, v) == ""
 }
 
-// NeedsNewNode reports whether the voter is colocated, and would be even if no node ran other applications.
+// NeedsNewNode reports whether no existing node lets the voter run apart from the others (see IsColocated), even if no
+// node ran other applications.
 func NeedsNewNode(c *state.Cluster, m state.Member) bool {
 	return IsColocated(c, m) && !m.Volume.PV.Move.AwaitsProof
 }
@@ -31,7 +32,8 @@ func NeedsNewNode(c *state.Cluster, m state.Member) bool {
 // Invariant: no voter is stopped for required separation until all have a node, except in an attempt (MayAttempt).
 func AnyColocated(c *state.Cluster) bool { return ColocatedVoter(c) != nil }
 
-// ColocatedVoter returns a colocated voter, if possible one that no new node helps; nil if there is none.
+// ColocatedVoter returns a voter for which IsColocated is true, preferably a voter that a new node would not help; nil
+// if there is none.
 func ColocatedVoter(c *state.Cluster) *state.Member {
 	var found *state.Member
 	for i, m := range c.Members {
@@ -42,14 +44,15 @@ func ColocatedVoter(c *state.Cluster) *state.Member {
 	return found
 }
 
-// isSeparating reports whether new rules may still leave a voter without a node. That is open during a relocation,
-// because the extra member fills a node or a zone that it is going to leave.
+// isSeparating reports whether new anti-affinity or spread rules in the spec may still leave a voter without a node.
+// That is undecided during a relocation, because the extra member fills a node or a zone that it is going to leave.
 func isSeparating(c *state.Cluster) bool {
 	isExtra := func(m state.Member) bool { return m.Volume != nil && health.InSurgeSlot(c, m) }
 	return AnyColocated(c) || (slices.ContainsFunc(c.Members, isExtra) && member.HasUnprovenSeparation(c))
 }
 
-// AsksForNodes reports whether the rollout lacks only new nodes, so that the voters that must move get placeholders.
+// AsksForNodes reports whether a rollout of rules that keep members apart waits only for new nodes. The voters that
+// must move then get placeholder Pods, which make an autoscaler add nodes.
 func AsksForNodes(c *state.Cluster) bool {
 	m := ColocatedVoter(c)
 	if m == nil || !m.Volume.PV.Move.NewNodeHelps || !c.Latch.Canaries.AwaitsNode {
@@ -59,15 +62,15 @@ func AsksForNodes(c *state.Cluster) bool {
 	return retried && SpecValid(c) && UrgentWork(c) == ""
 }
 
-// MayAttempt reports whether the voter could ask for a node with its own Pod, in place of a placeholder. That needs
-// nothing more from a quota or a policy, but stops the voter for up to ten minutes.
+// MayAttempt reports whether the voter could ask an autoscaler for a node with its own pending Pod, instead of a
+// placeholder Pod. That needs nothing more from a quota or a policy, but stops the voter for up to ten minutes.
 //
 // Invariant: the voter has a way back, because its node takes Pods.
 func MayAttempt(c *state.Cluster, m state.Member) bool {
 	return NeedsNewNode(c, m) && AsksForNodes(c) && c.VoterCount() >= 3 && c.Nodes[m.NodeName()].TakesPods()
 }
 
-// AttemptingVoter returns the canary that does so; nil if there is none.
+// AttemptingVoter returns the voter that is asking for a node with its own Pod (see MayAttempt); nil if there is none.
 func AttemptingVoter(c *state.Cluster) *state.Member {
 	for i, m := range c.Members {
 		if MayAttempt(c, m) && c.Latch.Canaries.Attempt && c.Latch.Canaries.Has(m.Name) {
@@ -77,8 +80,9 @@ func AttemptingVoter(c *state.Cluster) *state.Member {
 	return nil
 }
 
-// SeparatingLearner returns the learner of a requested relocation under new rules; nil if there is none. It
-// has no volume yet, and no voter is missing, so it can wait for the node or the zone that the spec requires.
+// SeparatingLearner returns the learner that replaces a voter on request while new rules to keep members apart are
+// rolled out; nil if there is none. The learner has no volume yet, and no voter is missing, so it can wait for the node
+// or the zone that the spec requires.
 func SeparatingLearner(c *state.Cluster) *state.Member {
 	requested := slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		movesBack := health.InSurgeSlot(c, m) && hasMovedApart(c, m)
@@ -90,8 +94,9 @@ func SeparatingLearner(c *state.Cluster) *state.Member {
 	return c.Learner()
 }
 
-// hasMovedApart reports whether the member is healthy with all of a spec that a colocated voter keeps unproven.
-// The dry run before a restart asks about a healthy member without its Pod.
+// hasMovedApart reports whether the member is healthy and already matches the whole spec, while another voter still
+// blocks the spec's new rules to keep members apart. The dry run before a restart asks about a healthy member without
+// its Pod.
 func hasMovedApart(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Health != state.Healthy || !isSeparating(c) || volumes.ClassMismatch(c, m.Volume) != "" {
 		return false

@@ -31,8 +31,8 @@ func OthersTakeClients(c *state.Cluster, m state.Member) bool {
 	})
 }
 
-// MayLeaveServices reports whether the cluster's clients can do without the voter, which still serves them, and the PDB
-// would still cover it.
+// MayLeaveServices reports whether a serving voter may be taken out of the client Services: other voters can take its
+// clients, and the PDB would still cover its Pod.
 func MayLeaveServices(c *state.Cluster, m state.Member) bool {
 	return !m.Learner && c.AllVotersHealthy() && m.Pod.Ready && m.Pod.Voter && !m.Pod.Terminating &&
 		m.Pod.UID != c.KeptInServices && c.PDB != nil && !c.PDB.VotersOnly && OthersTakeClients(c, m)
@@ -44,7 +44,8 @@ const proxyLag = 2 * time.Second
 // WithdrawnForRemoval reports whether the member has left the Services because it will be removed while it runs.
 func WithdrawnForRemoval(m state.Member) bool { return m.Pod != nil && !m.Pod.WithdrawnAt.IsZero() }
 
-// RemainingLag is how long such a member may still get new connections. A large clock skew causes no wait.
+// RemainingLag is how long a member that has left the Services for its removal may still get new connections. A large
+// clock skew causes no wait.
 func RemainingLag(c *state.Cluster, m state.Member) time.Duration {
 	if !WithdrawnForRemoval(m) || !MayLeaveServices(c, m) {
 		return 0
@@ -52,19 +53,21 @@ func RemainingLag(c *state.Cluster, m state.Member) time.Duration {
 	return proxyLag - c.Now.Sub(m.Pod.WithdrawnAt).Abs()
 }
 
-// StoppedForRemoval reports whether a retiring voter's Pod is terminating or gone.
+// StoppedForRemoval reports whether the voter is marked for removal, and its Pod is terminating or gone.
 func StoppedForRemoval(m state.Member) bool {
 	return !m.Learner && m.Retiring() && (m.Pod == nil || m.Pod.Terminating)
 }
 
-// StillDraining reports whether such a member's etcd may still be serving its last requests and watches.
+// StillDraining reports whether a voter that was stopped for its removal may still be serving its last requests and
+// watches.
 func StillDraining(c *state.Cluster, m state.Member) bool {
 	return c.VoterCount() > c.Replicas() && StoppedForRemoval(m) && m.Pod != nil && m.Pod.Drains && m.Pod.Running &&
 		c.Now.Before(m.Pod.GraceEnds) && VoterPodEnding(c) && !m.ShutDown
 }
 
 // VoterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays raised
-// until then. Lowering it immediately could allow an eviction before the disruption controller notices the missing Pod.
+// until that Pod is gone. Lowering it immediately could allow an eviction before the disruption controller notices the
+// missing Pod.
 func VoterPodEnding(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		if m.Pod == nil || !m.Pod.Terminating {
@@ -77,13 +80,15 @@ func VoterPodEnding(c *state.Cluster) bool {
 
 // MaxAvoided is how many voters may be out of the Services.
 //
-// Invariant: they are no majority, also after a scale-down. So every quorum includes a member that clients can reach.
+// Invariant: those voters are no majority, also after a scale-down. So every quorum includes a member that clients can
+// reach.
 func MaxAvoided(c *state.Cluster) int {
 	return quorum.Majority(min(c.VoterCount(), c.Replicas())) - 1
 }
 
-// FirstBackoff is the first wait of a member's backoffs. The next ones are 4, 16 and 24 hours, so each disrupts a
-// member at most four times on the first day, and once a day after that.
+// FirstBackoff is the first wait before the operator disrupts a member again for the same purpose, such as a
+// defragmentation. The next waits are 4, 16 and 24 hours, so each purpose disrupts a member at most four times on the
+// first day, and once a day after that.
 const FirstBackoff = time.Hour
 
 // WithinBudget reports whether the member, which has a Pod, may be disrupted again for the purpose of the backoff.
@@ -91,5 +96,5 @@ func WithinBudget(c *state.Cluster, m state.Member, b state.Backoff) bool {
 	return b.Allows(c.Now, FirstBackoff, string(m.Pod.UID))
 }
 
-// BackoffEnd is when that will be, for a message.
+// BackoffEnd returns when the backoff allows the next disruption, formatted for a message.
 func BackoffEnd(b state.Backoff) string { return b.DueAt(FirstBackoff).UTC().Format(time.RFC3339) }

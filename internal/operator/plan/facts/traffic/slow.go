@@ -31,8 +31,9 @@ func TooSlowToLead(c *state.Cluster, m state.Member) bool {
 	return (m.Slowness.Outlier || m.Slowness.Suspected) && WhySlownessOnlyReported(c) == ""
 }
 
-// SlowVotersToAvoid returns the slow voters that clients should not use. One that is slow now takes the place of one
-// that is recovering. No more are avoided while too few others take clients, but none returns for that.
+// SlowVotersToAvoid returns the slow voters that clients should not use. If there are too many, a voter that is slow
+// now comes before a voter that is recovering. While too few other voters take clients, no further voter is avoided,
+// but a voter that is already avoided stays so.
 func SlowVotersToAvoid(c *state.Cluster) []state.Member {
 	voters := c.Voters()
 	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
@@ -49,12 +50,13 @@ func SlowVotersToAvoid(c *state.Cluster) []state.Member {
 	return slow
 }
 
-// SlownessExplains reports whether that is why the member does not serve.
+// SlownessExplains reports whether the member's slowness is the reason why it does not serve.
 func SlownessExplains(m state.Member) bool {
 	return m.Slow() && !m.Slowness.Recovering && !m.Process.Hung() && (m.Avoided || m.StoppedServing())
 }
 
-// StrandsClients reports whether an avoided member keeps failing the clients that connected before.
+// StrandsClients reports whether a slow member that was taken out of the Services keeps failing the clients that are
+// still connected to it.
 func StrandsClients(m state.Member) bool {
 	return m.Avoided && m.Slowness.Failing > 0 && m.Pod != nil && m.Pod.Running && !m.Pod.Terminating &&
 		m.Pod.Clients == state.ClientsClosing

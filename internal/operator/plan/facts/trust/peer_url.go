@@ -32,9 +32,9 @@ func RecordedPeerURLs(m state.Member) []string {
 	return urls
 }
 
-// AwaitsTLSRestart reports whether etcd lists the member with https while its process still listens on http. It stays
-// connected, because it dials its peers itself (etcd rafthttp/peer.go, pick), but two such members could not reach each
-// other.
+// AwaitsTLSRestart reports whether etcd lists the member with https while its process still listens on http. The member
+// stays connected, because it dials its peers itself (etcd rafthttp/peer.go, pick), but two such members could not
+// reach each other.
 func AwaitsTLSRestart(m state.Member) bool {
 	return metadata.SecureURL(m.PeerURL) && m.Pod != nil && metadata.PlainURL(m.Pod.PeerURL)
 }

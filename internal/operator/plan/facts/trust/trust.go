@@ -22,8 +22,8 @@ func TrustsIssuer(t *state.TLS, p state.Pod, name state.CertificateName) bool {
 	return false
 }
 
-// RejectsJoiners reports whether the voter does not accept a peer certificate that is published before it has
-// restarted. A new member also cannot join if the only voter cannot be dialed.
+// RejectsJoiners reports whether the voter would reject a new member's peer certificate until the voter has restarted.
+// A new member also cannot join if the only voter cannot be dialed.
 func RejectsJoiners(c *state.Cluster, m state.Member) bool {
 	if AwaitsTLSRestart(m) && c.VoterCount() == 1 {
 		return true

@@ -23,16 +23,16 @@ func postponement(format string, args ...any) *reasons.Problem {
 	return new(reasons.Wait(v1alpha1.ReasonUpgrading, fmt.Sprintf(format, args...)))
 }
 
-// awaitEtcd reports a wait for something that etcd does by itself.
+// awaitEtcd returns a wait for something that etcd does by itself.
 func awaitEtcd(reason, format string, args ...any) *reasons.Problem {
 	p := reasons.Wait(reason, fmt.Sprintf(format, args...))
 	p.AwaitsEtcd = true
 	return &p
 }
 
-// RevertForSnapshots is the version for a member that is already upgraded. It is reverted if another member, which
-// joined since or whose record was lost, must save a snapshot, because a downgrade to 3.5 needs all members at 3.6.
-// That is possible because etcd's cluster version has not followed the upgrade (RevertRefusal).
+// RevertForSnapshots returns the version for a member that is already upgraded. The member goes back to etcd 3.6 if
+// another member, which joined since or whose record was lost, must save a snapshot, because a downgrade to 3.5 needs
+// all members at 3.6. That is possible because etcd's cluster version has not followed the upgrade (RevertRefusal).
 func RevertForSnapshots(c *state.Cluster, wanted string) (string, *reasons.Problem) {
 	name := MemberWithOldLog(c)
 	if name == "" || c.Etcd.ClusterVersion != SnapshotMinor || c.DowngradeTarget() != "" {
@@ -90,8 +90,9 @@ func clusterVersionLags(c *state.Cluster) bool {
 	})
 }
 
-// WhyMinorMustWait says what has to be over before a member changes its minor. None of it is a reason to refuse the
-// version: it may be the upgrade's own restart, and a problem that needs an administrator is reported by its own rule.
+// WhyMinorMustWait says what has to be over before a member changes its minor version. None of these is a reason to
+// refuse the version: the cause may be the upgrade's own restart, and a problem that needs an administrator is reported
+// by its own rule.
 func WhyMinorMustWait(c *state.Cluster) string {
 	switch {
 	case restores.Pending(c):
@@ -117,7 +118,7 @@ func WhyMinorMustWait(c *state.Cluster) string {
 
 // RevertRefusal says why a member may not go back one minor version now. Replacing the binary is enough until etcd's
 // cluster version has followed the upgrade, which happens once no member runs the old version. After that, etcd must
-// lower it first.
+// lower its cluster version first.
 func RevertRefusal(c *state.Cluster, has string) *reasons.Problem {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	waits := func(format string, args ...any) *reasons.Problem {
@@ -182,7 +183,8 @@ func unconvertedMembers(c *state.Cluster) string {
 	return strings.Join(names, ", ")
 }
 
-// downgradeBegun reports whether a member has the wanted minor already, or that etcd is enabled to go there.
+// downgradeBegun reports whether a member already runs the wanted minor version, or etcd's downgrade to that version is
+// enabled.
 func downgradeBegun(c *state.Cluster) bool {
 	return c.DowngradeTarget() == releases.Minor(c.Version()) || slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return releases.Minor(OfMember(m)) == releases.Minor(c.Version())

@@ -13,7 +13,7 @@ import (
 // ForStoppedMember is the etcd version that a stopped member starts with: the cluster's, unless its data is from a
 // different minor version. Such a change must pass the upgrade checks, and never happens by recreating a Pod. Only a
 // change that was reverted before the cluster settled on it needs no check. Within its data's minor version, the member
-// gets the release that the cluster settled on, because the last one may be why it is down.
+// gets the release that the cluster settled on, because the release that it last ran may be why it is down.
 func ForStoppedMember(c *state.Cluster, m state.Member) string {
 	if !c.Formed() {
 		return ForBootstrap(c)
@@ -31,12 +31,13 @@ func ForStoppedMember(c *state.Cluster, m state.Member) string {
 	return last
 }
 
-// Until a quorum has been seen, all members run one minor version, which the latch records. Each version writes data
-// that others may reject ("invalid downgrade", or a log that etcd 3.7 cannot read), and nothing shows yet what the
-// members agreed on. A change of the minor version applies immediately if it is certain that no member has run, so that
-// a nonexistent version can be corrected. Otherwise it applies after the cluster has formed, like any other.
+// Until a quorum has been seen, all members run one minor version, which the bootstrap record (the latch) stores. Each
+// version writes data that others may reject ("invalid downgrade", or a log that etcd 3.7 cannot read), and nothing
+// shows yet what the members agreed on. A change of the minor version applies immediately if it is certain that no
+// member has run, so that a nonexistent version can be corrected. Otherwise it applies after the cluster has formed,
+// like any other.
 
-// ForBootstrap is what members start with until a quorum was seen.
+// ForBootstrap is the etcd version that members start with until a quorum has been seen.
 func ForBootstrap(c *state.Cluster) string {
 	wanted, ran := ForNewCluster(c), versionThatRan(c)
 	if ran == "" || releases.Minor(ran) == releases.Minor(wanted) {
@@ -50,8 +51,9 @@ func ForNewCluster(c *state.Cluster) string {
 	return member.ClusterFor(c, state.NewCluster).Version()
 }
 
-// ForBackup is like ForNewCluster, for a cluster that starts from a backup of this minor version. The backup does not
-// decide if its version is unknown or unsupported, or lacks a flag that the spec sets.
+// ForBackup is the version for a cluster that starts from a backup of this minor version. If spec.version is not set,
+// that is normally a release of the backup's minor version. ForNewCluster applies instead if the backup's version is
+// unknown or unsupported, or lacks a flag that the spec sets.
 func ForBackup(c *state.Cluster, minor string) string {
 	usual, release := ForNewCluster(c), releases.Of(minor)
 	if !member.VersionFollowsData(c) || minor == releases.Minor(usual) || len(member.Validate(c.Object, release)) > 0 {
@@ -60,7 +62,7 @@ func ForBackup(c *state.Cluster, minor string) string {
 	return release
 }
 
-// versionThatRan is the latest one that a member may have run; empty while surely none ran.
+// versionThatRan is the latest etcd version that a member may have run; empty if it is certain that no member has run.
 func versionThatRan(c *state.Cluster) string {
 	latest := ""
 	if c.Latch != nil && (c.Etcd.Listed || c.Etcd.Serving) {
@@ -78,9 +80,9 @@ func versionThatRan(c *state.Cluster) string {
 	return latest
 }
 
-// mayRevertTo reports whether a member with this version may return to the desired one, which the cluster had settled
-// on. The latch records a version once the cluster version has followed it. When going one minor version down, etcd's
-// cluster version was therefore never higher; if that were wrong, etcd would refuse to start
+// mayRevertTo reports whether a member with this version may return to the desired version, which the cluster had
+// settled on. The latch records a version once the cluster version has followed it. When going one minor version down,
+// etcd's cluster version was therefore never higher; if that were wrong, etcd would refuse to start
 // (server/etcdserver/version/downgrade.go, MustDetectDowngrade). When going one up, a downgrade is being reverted, and
 // etcd can read what the lower version wrote.
 func mayRevertTo(c *state.Cluster, last string) bool {
@@ -121,7 +123,8 @@ func MemberWithOldLog(c *state.Cluster) string {
 	return ""
 }
 
-// LogsSaved reports whether members save snapshots, or have, and that none has written at the lower minor since.
+// LogsSaved reports whether the members are saving, or have saved, the snapshots that an upgrade to etcd 3.7 needs, and
+// no member has written at etcd 3.5 since.
 func LogsSaved(c *state.Cluster) bool { return c.Latch.Saving || len(c.Latch.Snapshots) > 0 }
 
 // recordedVersion is the version that last ran on the member's data, or was about to; empty when it never had any.
@@ -136,7 +139,7 @@ func recordedVersion(m state.Member) string {
 	}
 }
 
-// OfMember is what the member's Pod runs, or is started with; without a Pod, what its volume records.
+// OfMember is the etcd version of the member's Pod or, without a Pod, the version that its volume records.
 func OfMember(m state.Member) string {
 	if m.Pod != nil {
 		return m.Pod.Version
@@ -144,7 +147,7 @@ func OfMember(m state.Member) string {
 	return recordedVersion(m)
 }
 
-// LowestRunning is the lowest version that a member of the cluster runs: what a joiner gets.
+// LowestRunning is the lowest version that a member of the cluster runs. A new member joins with this version.
 func LowestRunning(c *state.Cluster) string {
 	lowest := ""
 	for _, m := range c.Members {
@@ -155,5 +158,6 @@ func LowestRunning(c *state.Cluster) string {
 	return lowest
 }
 
-// missingMinPatch is the oldest release of its minor that may be upgraded, when the version is older than that.
+// missingMinPatch returns the oldest patch release of v's minor version that may be upgraded, if v is older than that
+// release. The result is empty otherwise.
 func missingMinPatch(v string) string { return releases.With(releases.Refuse).FixFor(v) }

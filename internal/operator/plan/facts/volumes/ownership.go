@@ -23,7 +23,8 @@ func OwnersDiffer(c *state.Cluster) bool {
 // DataIsOwned reports whether Kubernetes would delete a volume or a record with the EtcdCluster.
 func DataIsOwned(c *state.Cluster) bool { return slices.Contains(dataOwners(c), c.Object.UID) }
 
-// dataOwners has the owner of each volume and record; an empty UID if it has none.
+// dataOwners returns the owner of each PVC, and of each ConfigMap that records a bootstrap, restore, recovery or
+// takeover. An object without an owner gives an empty UID.
 func dataOwners(c *state.Cluster) []types.UID {
 	var owners []types.UID
 	if c.Latch != nil {
@@ -38,7 +39,7 @@ func dataOwners(c *state.Cluster) []types.UID {
 	return owners
 }
 
-// All returns the members' volumes and the leftover ones.
+// All returns the members' volumes and those left over from removed members or earlier bootstraps.
 func All(c *state.Cluster) []state.Volume {
 	all := slices.Clone(c.Leftovers.Volumes)
 	for _, m := range c.Members {

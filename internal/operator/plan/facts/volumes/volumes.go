@@ -23,13 +23,13 @@ func MaxSize(c *state.Cluster) int64 {
 	return 0
 }
 
-// Unretired returns the volumes that are not retired.
+// Unretired returns the volumes whose member is not recorded as removed (retired).
 func Unretired(volumes []state.Volume) []state.Volume {
 	return slices.DeleteFunc(slices.Clone(volumes), func(v state.Volume) bool { return v.Retired })
 }
 
-// InUse are those that may be started, or run: the members', those whose member is not known to be removed, and
-// the one to which a lost cluster is salvaged. A PVC that was never bound has no volume yet.
+// InUse returns the volumes on which etcd runs or may be started: those of the members, those whose member is not known
+// to be removed, and the new volume of a restore, recovery or takeover. A PVC that was never bound has no volume yet.
 func InUse(c *state.Cluster) []state.Volume {
 	list := make([]state.Volume, 0, len(c.Members))
 	for _, m := range c.Members {
@@ -55,7 +55,7 @@ func LargestSize(c *state.Cluster) int64 {
 	return wanted
 }
 
-// WhyPVCOutdated says why a pending PVC must be replaced; empty if it need not, or is nil. Kubernetes can change
+// WhyPVCOutdated says why a pending PVC must be replaced; empty if it need not be, or v is nil. Kubernetes can change
 // neither the class nor the size of such a PVC. What an admission webhook has changed is no difference, because the
 // next PVC would get that too.
 // Invariant: a PVC is replaced for an edit without a copy of its data only if it was never bound.
