@@ -10,8 +10,8 @@ func (w *Planner) InBackground(plan func(*Planner)) {
 }
 
 // JoinBackground adds the background work to the decision, after everything that concerns the running cluster. If the
-// decision already has a step, the background step becomes an ensure. So neither of them can starve the other when
-// Kubernetes keeps refusing it.
+// decision already has a step, the background step is added to Decision.Ensures. So a step that Kubernetes keeps
+// refusing cannot starve the other step.
 func JoinBackground(w *Planner) {
 	for _, b := range w.background {
 		w.RecordRule()

@@ -12,7 +12,7 @@ import (
 
 // Decision is what to do now, and what the operator is waiting for.
 type Decision struct {
-	// Ensures are harmless and done in order before Step.
+	// Ensures are harmless steps, such as applying a Service, which are done in order before Step.
 	Ensures []steps.Step
 	// Step is the one action that affects membership or availability; nil if there is none.
 	Step steps.Step
@@ -36,7 +36,8 @@ type Signals struct {
 	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
 	// them.
 	ClientsMustLoad string
-	// ClientsDeadline is when the rotation continues without them, or when a renewed CA expires for them.
+	// ClientsDeadline is when the rotation continues without waiting for the clients, or when their copy of a renewed CA
+	// expires.
 	ClientsDeadline time.Time
 	// Hibernated is the status message of a cluster that is fully hibernated, with no Pods left; empty otherwise.
 	Hibernated string
@@ -64,7 +65,8 @@ type Needs struct {
 
 // TakeoverObjects lists what a takeover is going to create.
 type TakeoverObjects struct {
-	// Slices and Services are the aliases that get one, and Routes stands in for the members' addresses.
+	// Slices and Services are the aliases that get an EndpointSlice or a Service, and Routes stands in for the members'
+	// addresses.
 	Slices, Services []state.Alias
 	Routes           state.Routes
 	// First is the first member, which comes with the Services for clients and the PDB; nil to leave those out.
@@ -80,7 +82,7 @@ func (d Decision) Proposes(step steps.Step) bool {
 	return same(d.Step) || slices.ContainsFunc(d.Ensures, same)
 }
 
-// HasEnsure reports whether the decision has an ensure of the same type as s.
+// HasEnsure reports whether Ensures has a step of the same type as s.
 func (d Decision) HasEnsure(s steps.Step) bool { return slices.ContainsFunc(d.Ensures, sameType(s)) }
 
 // StartsMember reports whether the member gets its Pod now.

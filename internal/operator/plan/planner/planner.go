@@ -1,5 +1,5 @@
-// Package planner is what a rule can do: propose a step, ensure a harmless one, report a problem, and forbid classes of
-// steps to later rules. It also defines the Decision that results.
+// Package planner is what a rule can do: propose a step, add a harmless step (an "ensure"), report a problem, and
+// forbid classes of steps to later rules. It also defines the Decision that results.
 package planner
 
 import (
@@ -36,9 +36,10 @@ const Everything = Membership | Creation | Revival | Cleanup | CARotation | Lead
 
 // Planner is one pass over the rules. Rules read the cluster from it, and add to the decision through its methods.
 type Planner struct {
-	// Cluster is a copy of the observation. Its latch also has what an ensure of this decision is about to record.
+	// Cluster is a copy of the observation. Its bootstrap record (the latch) also has what a harmless step of this
+	// decision is about to record.
 	Cluster *state.Cluster
-	// StoredLatch is the latch as it was observed.
+	// StoredLatch is the cluster's bootstrap record as it was observed, without this decision's changes.
 	StoredLatch *state.Latch
 	// Signals become part of the decision.
 	Signals Signals
@@ -61,15 +62,15 @@ type Planner struct {
 
 // PDBNeeds say how the PodDisruptionBudget must differ from the majority of the voters.
 type PDBNeeds struct {
-	// ProtectAll makes it protect all voters, because one is about to be stopped or removed.
+	// ProtectAll makes the PDB protect all voters, because one is about to be stopped or removed.
 	ProtectAll bool
-	// Promoting makes it protect the majority of one more voter, because a learner is about to be promoted.
+	// Promoting makes the PDB protect the majority of one more voter, because a learner is about to be promoted.
 	Promoting bool
-	// Remove removes it, because the user asked for all members to be stopped.
+	// Remove deletes the PDB, because the user asked for all members to be stopped.
 	Remove bool
 }
 
-// New begins a pass. It leaves the observation unchanged.
+// New begins a pass over the rules. It leaves the observation unchanged.
 func New(c *state.Cluster) *Planner {
 	considered := *c
 	considered.Differences = map[state.Comparison]state.Difference{}
@@ -112,10 +113,11 @@ func (w *Planner) Propose(c Class, s steps.Step, activity, why string) {
 // Step returns the step that has been proposed so far; nil if there is none.
 func (w *Planner) Step() steps.Step { return w.d.Step }
 
-// Activity returns the reason under which that step is reported.
+// Activity returns the reason under which the proposed step is reported.
 func (w *Planner) Activity() string { return w.d.Activity }
 
-// WithdrawStep takes that step back, so that the rule can propose one that overtakes it.
+// WithdrawStep takes back the step that has been proposed so far, so that the current rule can propose a more urgent
+// step.
 func (w *Planner) WithdrawStep() { w.d.Step = nil }
 
 // Report adds a problem to the decision, and forbids what it blocks to later rules.
@@ -149,13 +151,13 @@ func (w *Planner) Ensure(s steps.Step) {
 	w.RecordRule()
 }
 
-// ReplaceEnsure is Ensure, but replaces earlier ensures of the same type.
+// ReplaceEnsure adds a harmless step like Ensure, and drops those of the same type that were added earlier.
 func (w *Planner) ReplaceEnsure(s steps.Step) {
 	w.d.Ensures = slices.DeleteFunc(w.d.Ensures, sameType(s))
 	w.Ensure(s)
 }
 
-// HasEnsure reports whether the decision has an ensure of the same type as s.
+// HasEnsure reports whether a harmless step of the same type as s has been added with Ensure.
 func (w *Planner) HasEnsure(s steps.Step) bool { return w.d.HasEnsure(s) }
 
 func sameType(s steps.Step) func(steps.Step) bool {
@@ -176,20 +178,21 @@ func (w *Planner) WakeAfter(d time.Duration) {
 	}
 }
 
-// WaitUntil says that a rule will act by itself at that time.
+// WaitUntil says that a rule waits on purpose until t. It requests a reconcile at t, and the wait is not reported as a
+// lack of progress.
 func (w *Planner) WaitUntil(t time.Time) {
 	w.WakeAfter(t.Sub(w.Cluster.Now))
 	w.ExcuseUntil(t)
 }
 
-// ExcuseUntil says that a lack of progress until that time is no stall.
+// ExcuseUntil says that a lack of progress until t is expected, and must not be reported as a stall.
 func (w *Planner) ExcuseUntil(t time.Time) {
 	if t.After(w.excused) {
 		w.excused = t
 	}
 }
 
-// ExcusedUntil returns the latest such time.
+// ExcusedUntil returns the latest time that a rule has passed to ExcuseUntil or WaitUntil.
 func (w *Planner) ExcusedUntil() time.Time { return w.excused }
 
 // PollInterval is how often a rule checks on something that no event signals, such as a learner that catches up.

@@ -11,8 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// MakeCanary reports whether a rollout may change the member now. For an unproven template, the latch must first name
-// it as the only canary. Otherwise it would come back unchanged.
+// MakeCanary reports whether a rollout may change the member now. If the spec is not known to work yet, the member must
+// first be recorded as the only member that tries it (the canary), and MakeCanary adds the step for that. Otherwise the
+// member would restart with its old settings.
 func MakeCanary(w *planner.Planner, m state.Member, activity string) bool {
 	c, stored := w.Cluster, w.StoredLatch
 	if isCanary := c.Latch.Canaries.Has(m.Name); isCanary || !member.Unproven(c) || templates.RolloutHeld(c) {
@@ -29,7 +30,8 @@ func MakeCanary(w *planner.Planner, m state.Member, activity string) bool {
 	return false
 }
 
-// SaveCanaries stores the planner's copy of the record, with one write for each decision.
+// SaveCanaries adds a step that stores the planner's copy of the proven template and the canaries. Repeated calls in a
+// decision result in one write.
 func SaveCanaries(w *planner.Planner) {
 	w.ReplaceEnsure(steps.RecordTemplate{Template: w.Cluster.Latch.Template, Canaries: w.Cluster.Latch.Canaries})
 }

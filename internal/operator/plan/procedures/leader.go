@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// TransferLeadership picks another leader before this one is stopped or removed, which would leave the others to wait
-// for an election.
+// TransferLeadership picks another leader before the current leader is stopped or removed, which would leave the others
+// to wait for an election.
 func TransferLeadership(w *planner.Planner, leader state.Member, activity, fate string) {
 	to := leadership.Successor(w.Cluster, leader, true)
 	if to == nil {

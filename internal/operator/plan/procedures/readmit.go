@@ -14,8 +14,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// ReadmitToServices lets a member have clients again once it serves, and its defragmentation is over or has not begun
-// in time. It reports whether it did. Invariant: a member that may have crashed has been compared first.
+// ReadmitToServices puts a member that was taken out of the Services for a defragmentation back, once it serves and its
+// defragmentation is over or has not begun within patience. It reports whether it added that step. Invariant: the data
+// of a member that may have crashed has been compared with the other members' first.
 func ReadmitToServices(w *planner.Planner, patience time.Duration) bool {
 	for _, m := range w.Cluster.MembersWith(state.Member.AwaitsDefragmentation) {
 		until := "it is defragmented"
@@ -37,7 +38,8 @@ func ReadmitToServices(w *planner.Planner, patience time.Duration) bool {
 	return false
 }
 
-// comparisonPatience is how long a member may wait for its comparison without clients before that asks for action.
+// comparisonPatience is how long a member may stay out of the Services, waiting for its data to be compared with the
+// other members', before the status asks for action.
 const comparisonPatience = 5 * time.Minute
 
 func reportUncompared(w *planner.Planner, m state.Member) {

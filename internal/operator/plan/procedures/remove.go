@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// RemoveMember performs every removal of a listed member, in separate steps: the projection allows it, the PDB is
+// RemoveMember performs every removal of a listed member, in separate steps: a healthy majority must remain, the PDB is
 // raised, and leadership is transferred. Only then is the removal recorded and sent.
 func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 	c := w.Cluster
@@ -56,14 +56,14 @@ func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 		TransferLeadership(w, m, activity, "removed")
 		return
 	}
-	if record := surgeRecord(c, m); record != nil {
+	if record := recordSurgeStep(c, m); record != nil {
 		w.Propose(planner.Membership, record, activity, "it stays when "+m.Name+" is removed")
 		return
 	}
 	drainAndRemove(w, m, activity, why)
 }
 
-// drainAndRemove sends a removal that is allowed, once it makes no client wait.
+// drainAndRemove moves the clients away from a member that may be removed, and then proposes the removal.
 func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
 	record, drains := retireStep(w.Cluster, m), stopsBeforeRemoval(w.Cluster, m)
 	waiting := reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).Blocking(planner.Membership)
@@ -92,15 +92,16 @@ func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
 	}
 }
 
-// needsMemberList reports whether a learner has not yet compared the member list in its Pod with etcd's. It crashes if
-// they differ (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs). It holds no data yet, so it is
-// removed before a voter is, and added again in the slot that has become free.
+// needsMemberList reports whether a learner has not yet compared the member list in its Pod with etcd's. The learner
+// crashes if they differ (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs). The learner holds no
+// data yet, so it is removed before a voter is, and added again in the slot that has become free.
 func needsMemberList(l state.Member) bool {
 	joined := l.Pod != nil && l.Pod.Running && l.Pod.RunningFor >= health.StartingGrace
 	return !l.Started && !l.Probe.Answered && !joined
 }
 
-// retireStep is what has to be recorded before the member is removed; zero when all is.
+// retireStep returns the step that marks the member's PVC or Pod before the member is removed; the zero value if
+// nothing is left to record.
 func retireStep(c *state.Cluster, m state.Member) steps.Retire {
 	diverged := m.Volume != nil && (health.IsCorrupt(c, m) || m.HasStaleVoters())
 	evidence := diverged || (m.Volume != nil && health.ExitsRepeatedly(c, m))
@@ -115,11 +116,11 @@ func retireStep(c *state.Cluster, m state.Member) steps.Retire {
 	return r
 }
 
-// surgeRecord is the record that is made before a removal that leaves as many voters as wanted, one of them in a slot
-// beyond: it stands in for the one that is left, and is relocated back. It may have been added for another reason,
-// before the wanted number was edited. A learner's removal counts too: it was to replace a voter that a repair has
-// removed. Nil when there is nothing to record.
-func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
+// recordSurgeStep returns the step to take before a removal that leaves spec.replicas voters, of which one has an
+// ordinal beyond spec.replicas. The step marks that voter as a stand-in, so that it later moves to the free ordinal.
+// The voter may have been added for another reason, before the wanted number was edited. A learner's removal counts
+// too: it was to replace a voter that a repair has removed. Nil when there is nothing to record.
+func recordSurgeStep(c *state.Cluster, leaving state.Member) steps.Step {
 	voters := c.Voters()
 	if len(voters)-state.OneIf(!leaving.Learner) != c.Replicas() {
 		return nil
@@ -140,8 +141,8 @@ func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 }
 
 // otherTerminatingVoter names another voter whose Pod is being deleted: an eviction that was granted before the PDB was
-// raised. Not one on a node that is not ready: the end of its Pod may never be seen, and the projection counts it as
-// dead already.
+// raised. A voter on a node that is not ready does not count: its Pod may never be seen to end, and the quorum check
+// already counts it as dead.
 func otherTerminatingVoter(c *state.Cluster, leaving state.Member) string {
 	for _, m := range c.Voters() {
 		if m.ID != leaving.ID && m.Pod != nil && m.Pod.Terminating {

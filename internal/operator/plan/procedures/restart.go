@@ -22,9 +22,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// RestartMember stops a voter, which is then started again on its volume by another rule. Invariant: a proven-healthy
-// majority stays without it (of a single member nothing can); no other member is stopped or is about to be; the data is
-// on the volume; the others will accept it.
+// RestartMember stops a voter, which is then started again on its volume by another rule. Invariant: a majority that is
+// known to be healthy remains (except in a single-member cluster); no other member is stopped or is about to be; the
+// data is on the volume; the other members will accept the restarted member.
 func RestartMember(w *planner.Planner, m state.Member, activity, why string) {
 	if !MayInterrupt(w, m, activity, why) {
 		return
@@ -37,8 +37,9 @@ func RestartMember(w *planner.Planner, m state.Member, activity, why string) {
 	w.Propose(planner.Membership, step, activity, why)
 }
 
-// MayInterrupt reports whether a voter may be stopped now to start again: it is permitted, announced to Kubernetes, the
-// member does not lead, and no move back waits for its room. What is missing is proposed or waited for.
+// MayInterrupt reports whether a voter may be stopped now for a restart: MayStop allows it, the PDB protects all
+// voters, the member does not lead, and no pending learner could take its place on the node. If a condition is not met,
+// MayInterrupt proposes the step that meets it, or reports the wait.
 func MayInterrupt(w *planner.Planner, m state.Member, activity, why string) bool {
 	c := w.Cluster
 	if !MayStop(w, m, quorum.Stop, activity, why) {
@@ -68,12 +69,12 @@ func MayInterrupt(w *planner.Planner, m state.Member, activity, why string) bool
 	return recorded
 }
 
-// stopVerbs are what becomes of a member that may be stopped, by the kind of the change.
+// stopVerbs say in messages what happens to a member that is stopped, by the kind of the change.
 var stopVerbs = map[quorum.Kind]string{quorum.Stop: "restarted", quorum.Remove: "replaced"}
 
 // MayStop reports whether the operator may stop a member voluntarily: all others are healthy, ready and not about to
-// stop. A later rule may have to do what it waits for, such as adding or removing another member, so it forbids
-// nothing.
+// stop. A later rule may have to do what MayStop waits for, such as adding or removing another member, so MayStop
+// forbids nothing.
 func MayStop(w *planner.Planner, m state.Member, kind quorum.Kind, activity, why string) bool {
 	c := w.Cluster
 	if (m.Pod != nil && m.Pod.Terminating) || w.Forbids(planner.Membership) {
@@ -117,9 +118,10 @@ func takesClients(m state.Member) bool {
 	return m.Health == state.Healthy && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !m.Pod.Withdrawn
 }
 
-// AwaitsClients reports whether a rollout must wait before it stops the member, because another one has not been ready
-// for spec.minReadySeconds. Services and clients learn late that a member is back, so a faster rollout can cut a client
-// off from all members although etcd keeps its quorum. Stopping a member that serves no clients never waits for this.
+// AwaitsClients reports whether a rollout must wait before it stops the member, because another member has not been
+// ready for spec.minReadySeconds. Services and clients learn late that a member is back, so a faster rollout can cut a
+// client off from all members although etcd keeps its quorum. Stopping a member that serves no clients never waits for
+// this.
 func AwaitsClients(w *planner.Planner, m state.Member, kind quorum.Kind, n drift.Need) bool {
 	c := w.Cluster
 	var newest *state.Member
@@ -174,7 +176,8 @@ func servingSince(m state.Member) time.Time {
 	return slices.MaxFunc([]time.Time{m.Pod.ReadySince, m.Defragmentation.Ended}, time.Time.Compare)
 }
 
-// RestartOnRecord deletes the Pod of a member that may be interrupted, and records that in an annotation of its PVC.
+// RestartOnRecord deletes the Pod of a member for which MayInterrupt is true, and records the restart in an annotation
+// of its PVC.
 func RestartOnRecord(w *planner.Planner, m state.Member, n drift.Need, annotation string) {
 	record := steps.RestartRecord{Volume: m.Volume.Name, Annotation: annotation}
 	w.Propose(planner.Membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: n.Why, Record: record},
@@ -187,7 +190,7 @@ func acceptsRestarted(c *state.Cluster, p state.Pod) bool {
 		(trust.TrustsIssuer(c.TLS, p, state.PeerCertificate) && !trust.ExpiredForGood(c, state.PeerCertificate))
 }
 
-// memberRejectingReturn names another member that would not accept this one once it has started again.
+// memberRejectingReturn names another member that would reject the peer certificate of m after a restart of m.
 func memberRejectingReturn(c *state.Cluster, m state.Member) string {
 	for _, other := range c.Members {
 		if other.ID != m.ID && other.Pod != nil && !acceptsRestarted(c, *other.Pod) {

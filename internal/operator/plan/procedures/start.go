@@ -25,7 +25,7 @@ func FixStoppedPod(w *planner.Planner, m state.Member, activity string) bool {
 		return false
 	}
 	if w.Cluster.Ephemeral() && mayHoldData(w.Cluster, m) {
-		// Its data would be lost with it, so such a member is removed first, never just deleted.
+		// The data would be lost with the Pod, so such a member is removed first, never just deleted.
 		return patchStoppedPod(w, m, activity)
 	}
 	if !w.Cluster.Ephemeral() && (m.Volume == nil || m.Volume.WhyUnusable() != "") {
@@ -99,7 +99,7 @@ func whyAffinityIsOutdated(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// awaitAdmission reports the pause.
+// awaitAdmission reports that the Pod's node has rejected it, during the pause before the Pod is recreated.
 func awaitAdmission(w *planner.Planner, p state.Pod, activity string) {
 	if rest := nodes.AdmissionRetryIn(w.Cluster, p); rest > 0 {
 		why := state.Truncate(p.Waiting, state.MaxQuoted)

@@ -22,7 +22,8 @@ func ReportObstacle(w *planner.Planner, loss state.QuorumLoss) bool {
 	return why != ""
 }
 
-// BeginRecovery records the approved plan.
+// BeginRecovery proposes to record the recovery plan that the user has approved, unless the spec or a lack of volumes
+// prevents the recovery.
 func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string) {
 	c := w.Cluster
 	if ReportObstacle(w, loss) {
@@ -53,8 +54,8 @@ func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string
 		v1alpha1.ReasonRecovering, state.KindQuorumLoss.Traits().Words.Asked)
 }
 
-// PlanReseedStep plans a step of a restore or recovery. While a restore is pending, that happens in the background.
-// Otherwise no later rule acts.
+// PlanReseedStep plans a step of a restore or recovery. While a restore still fetches its data and the old cluster
+// keeps running, that happens in the background. Otherwise no later rule acts.
 func PlanReseedStep(w *planner.Planner, plan func(*planner.Planner)) {
 	if restores.Pending(w.Cluster) {
 		w.InBackground(plan)

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// HoldVolume keeps a holder next to the Pod that fills the volume of r. Nothing waits for it: without one, the first
-// member only starts later.
+// HoldVolume runs a holder Pod next to the Pod that fills the new volume of r. The holder keeps the volume attached to
+// the node until the first member starts. Nothing waits for the holder: without it, the first member only starts later.
 func HoldVolume(w *planner.Planner, r *state.Reseed) {
 	c, h, node := w.Cluster, w.Cluster.Holder, ""
 	if needsHolder(r) && r.SeedPod != nil && !r.SeedPod.Terminating {
@@ -27,7 +27,8 @@ func HoldVolume(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// HandOverVolume deletes the holder once the first member no longer needs it, which also releases its lock.
+// HandOverVolume deletes the holder Pod, which keeps the new volume attached, once the first member no longer needs it.
+// That also releases the holder's lock on the database.
 // Invariant: a new volume stays attached from the copy to the first member.
 func HandOverVolume(w *planner.Planner) {
 	if w.Cluster.Holder == nil {
@@ -40,7 +41,7 @@ func HandOverVolume(w *planner.Planner) {
 	DeleteHolder(w)
 }
 
-// DeleteHolder deletes the holder, if there is one.
+// DeleteHolder deletes the Pod that keeps a new volume attached, if there is one.
 func DeleteHolder(w *planner.Planner) {
 	if h := w.Cluster.Holder; h != nil && !h.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: h.Pod, UID: h.UID})
@@ -52,14 +53,15 @@ func needsHolder(r *state.Reseed) bool {
 	return r != nil && r.HasVolume() && (r.Kind() != state.KindTakeover || r.Takeover.Trial != nil)
 }
 
-// needsLock reports whether the holder locks the database. Pods in a sandbox, such as gVisor or Kata, may not see each
-// other's locks.
+// needsLock reports whether the holder Pod locks the database, so that a takeover's first member waits until the source
+// has stopped. Pods in a sandbox, such as gVisor or Kata, may not see each other's locks.
 func needsLock(c *state.Cluster, r *state.Reseed) bool {
 	return r.Kind() == state.KindTakeover && member.PodTemplateSpec(c.Object).RuntimeClassName == nil
 }
 
-// StartsBehindLock reports whether the first member's Pod may start although the source still serves open streams:
-// every member of the source is stopping, and the new etcd will wait for the holder's lock.
+// StartsBehindLock reports whether a takeover's first member may get its Pod although the source still serves open
+// streams: every member of the source is stopping, and the new etcd will wait until the holder Pod releases its lock on
+// the database.
 // Invariant: no new member serves while an old one answers.
 func StartsBehindLock(c *state.Cluster) bool {
 	source, h := takeovers.SourceOf(c), c.Holder
@@ -68,9 +70,9 @@ func StartsBehindLock(c *state.Cluster) bool {
 	return stopping && locked && len(source.Unproven) == 0
 }
 
-// handoverEnd is when the holder is deleted after the switch. That is at once if the member has mounted the volume, or
-// cannot join the holder, which may be what is in its way. Otherwise it is after nodes.FirstNodeTime, for the same
-// reason.
+// handoverEnd is when to delete the holder Pod after the switch to the new cluster. That is at once if the first member
+// runs, or cannot be scheduled next to the holder, which may be what is in its way. Otherwise the holder stays for
+// nodes.FirstNodeTime at most, for the same reason.
 func handoverEnd(c *state.Cluster) time.Time {
 	for _, m := range c.Members {
 		switch p := m.Pod; {

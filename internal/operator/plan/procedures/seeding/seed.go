@@ -1,5 +1,6 @@
-// Package seeding has the procedures that all reseeds share: recording one, filling the new volume with a seed Pod, and
-// keeping that volume attached until the first member runs.
+// Package seeding has the procedures that restores, recoveries and takeovers (reseeds) share: recording the operation,
+// filling the new volume with a helper Pod (the seed Pod), and keeping that volume attached until the first member
+// runs.
 package seeding
 
 import (
@@ -45,7 +46,7 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
 			volumes.WhyPVCOutdated(c, state.NewCluster, r.Volume))
 	case s == nil:
-		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
+		// Invariant: the Pod mounts the surviving member's volume read-only, and writes to a volume that was made for it.
 		w.Propose(planner.Creation, steps.Salvage{
 			ReseedID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec, MayStartEmpty: r.MayStartEmpty(),
 		}, words.Activity, words.Asked)
@@ -54,13 +55,13 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 		if r.Kind() == state.KindTakeover {
 			record.Node = s.Node
 		}
-		w.Propose(planner.Creation, record, words.Activity, filledWith(r))
+		w.Propose(planner.Creation, record, words.Activity, describeVolumeContent(r))
 	default:
 		followSeedPod(w, r)
 	}
 }
 
-// followSeedPod waits for a Pod that has not brought the data, or replaces it.
+// followSeedPod waits for the Pod that fills the new volume, or replaces that Pod if it has failed or is outdated.
 func followSeedPod(w *planner.Planner, r *state.Reseed) {
 	c, words := w.Cluster, r.Words()
 	switch s := r.SeedPod; {
@@ -84,7 +85,8 @@ func followSeedPod(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// chooseVersion records the release for a backup of this minor version, and then makes way for the Pod that restores.
+// chooseVersion records the release for a backup of this minor version, and then deletes the Pod that reported the
+// version, so that a new Pod restores the data.
 func chooseVersion(w *planner.Planner, r *state.Reseed, minor string) {
 	if !member.AwaitsDataVersion(w.Cluster, *r) {
 		RestartSeedPod(w, r, "etcd "+r.Version+" was selected")
@@ -98,7 +100,7 @@ func chooseVersion(w *planner.Planner, r *state.Reseed, minor string) {
 		r.Words().Activity, "spec.version is not set, and "+why)
 }
 
-// reportSeedPod says why the Pod has not brought the data yet.
+// reportSeedPod says why the Pod that fills the new volume has not finished yet.
 func reportSeedPod(w *planner.Planner, r *state.Reseed) {
 	switch s := r.SeedPod; {
 	case s.Failure != "" && r.Kind() == state.KindTakeover:
@@ -119,7 +121,8 @@ func reportSeedPod(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// startsNormally reports whether the Pod is new, and neither it nor its PVC shows a problem.
+// startsNormally reports whether the Pod that fills the new volume was created recently, and neither it nor its PVC
+// shows a problem.
 func startsNormally(c *state.Cluster, r *state.Reseed) bool {
 	if v := r.Volume; v != nil && v.Problem() != nil && v.Problem().Cause != reasons.VolumeNotProvisioned {
 		return false
@@ -127,8 +130,8 @@ func startsNormally(c *state.Cluster, r *state.Reseed) bool {
 	return !hasKnownProblem(r.SeedPod) && c.Now.Before(r.SeedPod.Created.Add(quorumloss.UsualStartTime))
 }
 
-// filledWith says what is on the new volume.
-func filledWith(r *state.Reseed) string {
+// describeVolumeContent says what is on the new volume.
+func describeVolumeContent(r *state.Reseed) string {
 	keys := fmt.Sprintf("%d keys were", r.SeedPod.Report.Digest.Keys)
 	if r.SeedPod.Report.Digest.Keys == 1 {
 		keys = "1 key was"
@@ -137,7 +140,7 @@ func filledWith(r *state.Reseed) string {
 	case source != nil && source.Volume != nil:
 		return fmt.Sprintf("%s copied from %s (%s)", keys, source.Name, source.Checked)
 	case report.Empty:
-		return foundNothing(r)
+		return describeMissingBackup(r)
 	case report.State != "":
 		return fmt.Sprintf("%s restored from the backup: the state of %s", keys, report.State)
 	default:
@@ -151,7 +154,7 @@ func WhySwitch(r *state.Reseed) string {
 	case r.Empty():
 		return r.Words().Asked
 	case s != nil && s.Report != nil && s.Report.Empty:
-		return foundNothing(r)
+		return describeMissingBackup(r)
 	case r.Restore != nil && r.Restore.Asked.StartsIfEmpty() && (s == nil || s.Report == nil):
 		return "the new volume is ready"
 	default:
@@ -159,7 +162,7 @@ func WhySwitch(r *state.Reseed) string {
 	}
 }
 
-func foundNothing(r *state.Reseed) string {
+func describeMissingBackup(r *state.Reseed) string {
 	return "no backup was found in " + jobs.DescribeLocation(r.Restore.Archive) +
 		", so the cluster starts empty, as spec.restore.ifEmpty asks"
 }
@@ -206,7 +209,7 @@ func reportFailedCopy(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// awaitSeedPod says what the salvage Pod is waiting for, and what an administrator can do.
+// awaitSeedPod says what the Pod that fills the new volume is waiting for, and what an administrator can do.
 func awaitSeedPod(w *planner.Planner, r *state.Reseed) {
 	s, words := r.SeedPod, r.Words()
 	cannot := "Pod " + s.Pod + " cannot " + words.Fill + " yet: "
@@ -257,7 +260,7 @@ func seedPodFailure(r *state.Reseed) string {
 		state.Truncate(r.SeedPod.Waiting, state.MaxQuoted) + ")"
 }
 
-// RestartSeedPod deletes the salvage Pod, which can be restarted at any time.
+// RestartSeedPod deletes the Pod that fills the new volume, so that it is created again. That is safe at any time.
 func RestartSeedPod(w *planner.Planner, r *state.Reseed, why string) {
 	if !r.SeedPod.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})
@@ -266,8 +269,9 @@ func RestartSeedPod(w *planner.Planner, r *state.Reseed, why string) {
 		Blocking(planner.Everything))
 }
 
-// CancelReseed rolls back a restore or recovery that the spec no longer asks for. Invariant: the latch still belongs
-// to the old cluster, and the volume was created for this record, so it only holds a copy of the source.
+// CancelReseed rolls back a restore or recovery that the spec no longer asks for. Invariant: the bootstrap record (the
+// latch) still belongs to the old cluster, and the volume was created for this record, so it only holds a copy of the
+// source.
 func CancelReseed(w *planner.Planner, r *state.Reseed) {
 	activity, why := r.Words().Activity, r.Words().Edited
 	if r.SeedPod != nil && !r.SeedPod.Terminating {
