@@ -18,9 +18,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readAliases finds out who owns the Services in spec.clientService.aliases, and where they lead. They matter once
-// clients may connect, and before the consent to a takeover. They are not read during its pause, which that would
-// prolong.
+// readAliases finds out who owns the Services in spec.clientService.aliases, and where they lead. The Services matter
+// once clients may connect, and before a takeover is approved. They are not read while a takeover blocks writes,
+// because the reads would prolong that pause.
 func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	names, r := certs.Aliases(c.Object), c.Takeover()
 	if !c.Formed() && r == nil {
@@ -40,7 +40,8 @@ func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *sta
 	return readRoutes(ctx, reader, c)
 }
 
-// readOwnSlices fills in c.AliasSlices, and returns the headless ones. A slice outlasts its Service.
+// readOwnSlices fills in c.AliasSlices, from the cluster's EndpointSlices, and returns the names of the headless
+// aliases. An EndpointSlice outlasts its Service.
 func readOwnSlices(ctx context.Context, reader client.Reader, c *state.Cluster) (headless []string, err error) {
 	var list discoveryv1.EndpointSliceList
 	if err := reader.List(ctx, &list, client.InNamespace(c.Object.Namespace),
@@ -91,7 +92,8 @@ func (o *Observer) readAlias(
 	return a, err
 }
 
-// readOtherEndpoints asks the API server, because a cache of foreign EndpointSlices would hold those of every Service.
+// readOtherEndpoints finds the Pods other than members that an alias Service leads to. It asks the API server, because
+// a cache of foreign EndpointSlices would hold those of every Service.
 func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *state.Alias) error {
 	var list discoveryv1.EndpointSliceList
 	if err := o.Live.List(ctx, &list, client.InNamespace(c.Object.Namespace),

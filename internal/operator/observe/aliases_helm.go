@@ -23,7 +23,7 @@ type helmReleases map[string]knownRelease
 type knownRelease struct {
 	network.HelmRelease
 	secret types.UID
-	// problem is why it was not decoded; empty if it was.
+	// problem is why the release's Secret could not be decoded; empty if it was.
 	problem string
 }
 

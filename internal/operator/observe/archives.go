@@ -15,7 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups"
 )
 
-// readArchives reads which EtcdArchives exist, and what those of the cluster report about other histories.
+// readArchives reads which EtcdArchives exist, and whether the cluster's archives report backups of another etcd
+// history.
 func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 	var restored v1alpha1.RestoreSource
 	if spec := c.Object.Spec.Restore; spec.StartsIfEmpty() {

@@ -22,9 +22,11 @@ type answers struct {
 	probes map[types.UID]state.Probe
 	list   []etcd.Member
 	etcd   state.Etcd
-	// ownLists are the entries of the members' own lists. They are only requested while list is unknown.
+	// ownLists are the entries of the members' own lists. They need no quorum, and are only requested while the
+	// linearizable list is unknown.
 	ownLists []etcd.Member
-	// raftVoters are by member ID. minorityLeader is a leader whose side must not speak for the cluster, or 0.
+	// raftVoters says, by member ID, whether a member's raft state has the current voters. minorityLeader is a leader that
+	// only a minority follows, or 0. Its followers are not asked about the cluster.
 	raftVoters     map[uint64]state.RaftVoters
 	minorityLeader uint64
 }
@@ -107,7 +109,8 @@ func (o *Observer) askDetails(
 	}
 }
 
-// askSpeaker chooses the member that speaks for the cluster and asks it, while the other members' probes arrive.
+// askSpeaker chooses the member to ask about the cluster as a whole (the speaker), and asks it while the other members'
+// probes arrive.
 func (a *answers) askSpeaker(
 	ctx context.Context, pods []state.Pod, clients podClients, probes <-chan answer,
 ) types.UID {
@@ -117,7 +120,7 @@ func (a *answers) askSpeaker(
 		a.askCluster(ctx, clients[speaker])
 	}
 	a.collectProbes(probes, len(clients), func() bool { return a.etcd.Listed && a.hasAllProbes(pods, clients) })
-	// The first one that claimed to lead may have been cut off without noticing yet.
+	// The first member that claimed to lead may have been cut off without noticing yet.
 	if better := chooseSpeaker(pods, *a); !a.etcd.Listed && better != speaker {
 		speaker = better
 		a.askCluster(ctx, clients[speaker])
@@ -200,8 +203,8 @@ func probeStatus(ctx context.Context, client etcd.Client) state.Probe {
 	}
 }
 
-// chooseSpeaker picks the member to ask about the cluster: the leader if it answers, else any voter that knows one. A
-// learner cannot list (etcd server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
+// chooseSpeaker picks the member to ask about the cluster: the leader if it answers, else any voter that knows a
+// leader. A learner cannot list the members (etcd server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
 func chooseSpeaker(pods []state.Pod, a answers) types.UID {
 	best, leader, term := types.UID(""), types.UID(""), uint64(0)
 	for _, p := range pods {
@@ -225,7 +228,8 @@ func chooseSpeaker(pods []state.Pod, a answers) types.UID {
 	return best
 }
 
-// askCluster reads linearizably: each success proves that a majority serves.
+// askCluster gets the member list, tries a read, and checks the operator's permissions. The list and the read are
+// linearizable, so each success proves that a majority serves.
 func (a *answers) askCluster(ctx context.Context, client etcd.Client) {
 	e := state.Etcd{ClusterID: a.etcd.ClusterID}
 	var list etcd.MemberList

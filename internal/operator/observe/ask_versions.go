@@ -27,13 +27,15 @@ func (a *answers) minorsDiffer(c *state.Cluster) bool {
 	return false
 }
 
-// awaitsFirstVersion reports whether Cluster.SnapshotTask needs the cluster version, because a member is late.
+// awaitsFirstVersion reports whether Cluster.SnapshotTask needs the cluster version, because the cluster's first raft
+// snapshot is not recorded yet, and the member's release can forget voters.
 func awaitsFirstVersion(c *state.Cluster, p state.Probe) bool {
 	return c.Formed() && c.Latch.RaftSnapshot.Voters == "" && p.StorageVersion == "" &&
 		releases.StaleVoters.Affects(p.Version)
 }
 
-// askVersions asks for what an upgrade depends on: the cluster version, and whether all members agree on who they are.
+// askVersions asks for what an upgrade depends on: the cluster version, and whether all members have the same member
+// list.
 func (a *answers) askVersions(
 	ctx context.Context, pods []state.Pod, clients map[types.UID]etcd.Client, speaker types.UID,
 ) {
@@ -62,8 +64,8 @@ func (a *answers) askVersions(
 	slices.Sort(a.etcd.ListsDiffer)
 }
 
-// readVersionStall times an undecided cluster version. Its leaders are remembered until etcd has decided, or the
-// upgrade is withdrawn.
+// readVersionStall records since when etcd has failed to decide its cluster version, and under which leaders. The
+// leaders are remembered until etcd has decided, or the upgrade is withdrawn.
 func (o *Observer) readVersionStall(c *state.Cluster) {
 	stall, e := &o.memoryOf(c).versionStall, c.Etcd
 	switch {

@@ -10,9 +10,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readClasses checks whether the StorageClasses of the volumes that Pods wait for exist. This is only for messages, so
-// an operator that cannot read them, such as one with the permissions of an earlier release, continues without them.
-func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
+// readStorageClasses checks whether the StorageClasses of the volumes that Pods wait for exist. This is only for
+// messages, so an operator that cannot read them, such as one with the permissions of an earlier release, continues
+// without them.
+func (o *Observer) readStorageClasses(ctx context.Context, c *state.Cluster) {
 	missing := map[string]bool{}
 	for _, v := range awaitedVolumes(c, func(why string) bool { return why != "" }) {
 		if v.PersistentVolume != "" || v.ActualStorageClass == "" {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestReadClasses_MissingStorageClass(t *testing.T) {
+func TestReadStorageClasses_MissingStorageClass(t *testing.T) {
 	wants := func(class, node string) func(*state.Member) {
 		return func(m *state.Member) {
 			m.Volume.PersistentVolume, m.Volume.ActualStorageClass = "", class
@@ -21,7 +21,7 @@ func TestReadClasses_MissingStorageClass(t *testing.T) {
 	c := statetest.Formed(5).Member(0, wants("fast", "")).Member(1, wants("fsat", "")).Member(2, wants("fsat", "node-2")).
 		Member(3, wants("", "")).Build()
 	api := kubetest.New(t, &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "fast"}})
-	(&Observer{Live: api}).readClasses(t.Context(), c)
+	(&Observer{Live: api}).readStorageClasses(t.Context(), c)
 	for i, m := range c.Members {
 		if m.Volume.ClassMissing != (i == 1) {
 			t.Errorf("the class %q of %s is missing: %t", m.Volume.ActualStorageClass, m.Name, m.Volume.ClassMissing)

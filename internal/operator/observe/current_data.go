@@ -25,8 +25,8 @@ type keySample struct {
 	failed, current bool
 }
 
-// mostlyCurrent reports whether the member's database is half full, mostly with current keys. Without an estimate, it
-// is false.
+// mostlyCurrent reports whether the member's database fills at least half of its quota, mostly with current keys rather
+// than history. Without an estimate, the result is false.
 func (o *Observer) mostlyCurrent(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	last := &o.memoryOf(c).keySample
 	if !m.UsesQuota(state.HistoryHintPercent) {

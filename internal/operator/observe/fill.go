@@ -25,7 +25,7 @@ type quotaUsage struct {
 // compaction reaches no new peak, so it gets no forecast.
 type quotaTrend struct{ from, to, seen quotaUsage }
 
-// addReading adds a reading.
+// addReading returns the trend with a new measurement of the quota usage.
 func (f quotaTrend) addReading(now quotaUsage) quotaTrend {
 	const step, low = 0.01, state.HistoryAlertPercent / 100.0
 	switch {
@@ -66,8 +66,8 @@ func (f quotaTrend) fullAt(now, reported time.Time) time.Time {
 	}
 }
 
-// readFill forecasts when the fullest member reaches its quota.
-func (o *Observer) readFill(c *state.Cluster) {
+// forecastQuotaExhaustion predicts when the fullest member reaches its quota.
+func (o *Observer) forecastQuotaExhaustion(c *state.Cluster) {
 	sized := slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !m.UsesQuota(0) })
 	if len(sized) == 0 {
 		return

@@ -29,7 +29,7 @@ type revisionMark struct {
 
 // historyGrows reports whether the member's database is nearly full and no client, such as kube-apiserver, compacts it.
 // That is certain if half of all revisions are still readable. After a restore, which skips many revisions, or after an
-// earlier compaction, it shows only over time.
+// earlier compaction, the lack of compaction shows only over time.
 func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	if c.AutoCompaction() != nil || !m.UsesQuota(state.HistoryAlertPercent) {
 		o.memoryOf(c).historyMark = revisionMark{}

@@ -8,7 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/hashing"
 )
 
-// Hashes returns the cluster's scheduler, through which the results of the step HashData reach later observations.
+// Hashes returns the cluster's scheduler of data comparisons, through which the results of the step HashData reach
+// later observations.
 func (o *Observer) Hashes(c *state.Cluster) *hashing.Scheduler { return &o.memoryOf(c).hashes }
 
 func (o *Observer) recallHashes(ctx context.Context, c *state.Cluster) {

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readHelpers finds out why the kubelet has not created the containers of an inspection, restore, recovery or takeover
-// Pod. The Pod's status does not say.
-func (o *Observer) readHelpers(ctx context.Context, c *state.Cluster) {
+// diagnoseHelperPods finds out why the kubelet has not created the containers of an inspection, restore, recovery or
+// takeover Pod. The Pod's status does not say.
+func (o *Observer) diagnoseHelperPods(ctx context.Context, c *state.Cluster) {
 	reader := diagnosis.New(o.Live)
 	for n := range c.Inspections {
 		if i := &c.Inspections[n]; i.Uncreated && i.Problem == nil && !i.Terminating {

@@ -34,8 +34,9 @@ func (o *Observer) readIssuance(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// whyNotIssued prefers the current CertificateRequest, because only that names an issuer that is missing or not ready.
-// Its name is the Certificate's and the next revision (cert-manager pkg/controller/certificates/requestmanager).
+// whyNotIssued returns cert-manager's explanation of why a certificate is not issued. It prefers the current
+// CertificateRequest, because only that names an issuer that is missing or not ready. The request's name is the
+// Certificate's name plus the next revision (cert-manager pkg/controller/certificates/requestmanager).
 func (o *Observer) whyNotIssued(ctx context.Context, c *state.Cluster, wanted *unstructured.Unstructured) string {
 	certificate, request := &unstructured.Unstructured{}, &unstructured.Unstructured{}
 	certificate.SetGroupVersionKind(wanted.GroupVersionKind())

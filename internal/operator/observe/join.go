@@ -11,14 +11,14 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// joinMembers combines objects and answers into members. Who is a member comes from etcd's list if that is known.
-// Before the first quorum it comes from the latch. Otherwise it comes from the volumes that are not retired (or, with
-// ephemeral storage, from the Pods).
+// joinMembers combines the Pods, the PVCs and etcd's answers into members. Who is a member comes from etcd's list if
+// that is known. Before the first quorum it comes from the bootstrap record (the latch). Otherwise it comes from the
+// volumes that are not retired (or, with ephemeral storage, from the Pods).
 func joinMembers(c *state.Cluster, o objects, a answers) {
 	c.Etcd = a.etcd
 	o = assignToReseeds(c, o)
-	c.Retained = filterRetired(o.volumes)
-	o = keepOwnLineage(c, o)
+	c.Retained = usableRetiredVolumes(o.volumes)
+	o = dropOtherClustersObjects(c, o)
 	switch {
 	case c.Latch == nil:
 		// Without the latch it is not known which cluster's list this is.
@@ -42,7 +42,7 @@ func joinMembers(c *state.Cluster, o objects, a answers) {
 			continue
 		}
 		m.Probe = a.probes[m.Pod.UID]
-		judgeAnswer(c, m)
+		checkResponder(c, m)
 	}
 	slices.SortFunc(c.Members, func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
 	slices.SortFunc(c.Leftovers.Foreign, func(a, b state.ForeignObject) int {
@@ -50,9 +50,9 @@ func joinMembers(c *state.Cluster, o objects, a answers) {
 	})
 }
 
-// judgeAnswer drops responses from the wrong member. When a node is gone, its Pod's address may have been reassigned to
-// another Pod, of this cluster or of another one.
-func judgeAnswer(c *state.Cluster, m *state.Member) {
+// checkResponder drops or flags a response that came from the wrong member or cluster. When a node is gone, its Pod's
+// address may have been reassigned to another Pod, of this cluster or of another one.
+func checkResponder(c *state.Cluster, m *state.Member) {
 	foreign := c.Etcd.ClusterID != 0 && m.Probe.ClusterID != c.Etcd.ClusterID
 	switch certain := m.Pod.Ready && !m.Pod.Terminating; {
 	case !m.Probe.Answered:
@@ -65,7 +65,8 @@ func judgeAnswer(c *state.Cluster, m *state.Member) {
 	}
 }
 
-// addLatchMembers takes the members that the bootstrap starts. The list, when there is one, shows which have started.
+// addLatchMembers adds the members that the bootstrap starts. etcd's member list, when there is one, shows which have
+// started.
 func addLatchMembers(c *state.Cluster, list []etcd.Member) {
 	for _, in := range records.LatchMembers(c.Object, *c.Latch) {
 		m := state.Member{Slot: in.Slot, Name: metadata.MemberName(c.Object.Name, in.Slot), ID: in.MemberID}
@@ -98,10 +99,12 @@ func addListedMembers(c *state.Cluster, list []etcd.Member) {
 	}
 }
 
-// generations maps each lineage to its current generation.
+// generations maps the token that all bootstrap attempts of one cluster share (state.BaseToken) to the number of the
+// current attempt.
 type generations map[string]int64
 
-// addMembersWithData takes the incarnations of these generations whose data exists and is not retired.
+// addMembersWithData adds the members of these bootstrap attempts whose PVC or ephemeral Pod exists, except those that
+// are recorded as removed (retired).
 func addMembersWithData(c *state.Cluster, o objects, counts generations) {
 	seen := map[uint64]bool{}
 	add := func(slot int, id uint64, token string, generation int64) {
@@ -122,8 +125,9 @@ func addMembersWithData(c *state.Cluster, o objects, counts generations) {
 	}
 }
 
-// newestGenerations has the newest generation of each lineage. Generations of different lineages are not compared: a
-// later one may be left over from an abandoned recovery, and only an administrator can decide.
+// newestGenerations returns the newest bootstrap attempt of each cluster that has left PVCs or Pods. Attempts of
+// different clusters are not compared: a later attempt may be left over from an abandoned recovery, and only an
+// administrator can decide.
 func newestGenerations(o objects) generations {
 	newest := generations{}
 	see := func(token string, generation int64) {
@@ -142,9 +146,9 @@ func newestGenerations(o objects) generations {
 	return newest
 }
 
-// keepOwnLineage leaves out restored or copied objects of another cluster of the same name. Their members are not in
-// this cluster's list. They are reported, and left alone.
-func keepOwnLineage(c *state.Cluster, o objects) objects {
+// dropOtherClustersObjects leaves out restored or copied objects of another cluster of the same name. Their members are
+// not in this cluster's list. They are reported, and left alone.
+func dropOtherClustersObjects(c *state.Cluster, o objects) objects {
 	if c.Latch == nil {
 		return o
 	}
@@ -175,7 +179,7 @@ var (
 		"data, back it up before you delete the Pod")
 )
 
-// assignToMembers gives every Pod and volume to the member of its incarnation. The others are leftovers.
+// assignToMembers gives every Pod and volume to the member whose ID and ordinal it records. The others are leftovers.
 func assignToMembers(c *state.Cluster, o objects) {
 	for _, v := range o.volumes {
 		if m := c.MemberByID(v.MemberID); m != nil && m.Slot == v.Slot {
@@ -193,8 +197,8 @@ func assignToMembers(c *state.Cluster, o objects) {
 	}
 }
 
-// listedElsewhere reports whether etcd lists the ID at a peer URL other than the slot's, because the member was moved.
-// Its Pod and volume are not leftovers.
+// listedElsewhere reports whether etcd lists the ID at a peer URL other than the URL that its Pod or PVC implies,
+// because someone changed the URL. Its Pod and volume are not leftovers.
 func listedElsewhere(c *state.Cluster, id uint64) bool {
 	elsewhere := func(f state.UnmanagedMember) bool { return f.ID == id }
 	return c.MemberByID(id) != nil || slices.ContainsFunc(c.Etcd.Unmanaged, elsewhere)

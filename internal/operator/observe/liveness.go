@@ -25,7 +25,7 @@ type outage struct {
 // hangs are the results of the last liveness checks.
 type hangs map[outage]state.Process
 
-// readLiveness distinguishes hung processes from busy ones, among those that are running but do not respond.
+// readLiveness distinguishes hung processes from busy ones, among the members that are running but do not respond.
 func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	before, kept := o.memoryOf(c).hangs, hangs{}
 	var wg sync.WaitGroup

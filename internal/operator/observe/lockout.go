@@ -16,7 +16,7 @@ import (
 // lockoutInterval is the shortest time between two checks of a cluster's authentication.
 const lockoutInterval = 30 * time.Second
 
-// lockout is the result of the last check.
+// lockout is the result of the last check whether authentication is enabled, and locks out the clients.
 type lockout struct {
 	locked, off bool
 	at          time.Time

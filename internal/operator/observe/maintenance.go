@@ -13,8 +13,8 @@ import (
 // member's Pod as its key.
 const CompactionKey = "compaction"
 
-// withPods is the cluster with a member for each Pod. The members are not joined yet, but whether the spec permits a
-// compaction depends on the flags that they run with.
+// withPods is the cluster with a member for each Pod. The Pods are not matched with etcd's member list yet, but whether
+// the spec permits a compaction depends on the flags that they run with.
 func withPods(c *state.Cluster, pods []state.Pod) *state.Cluster {
 	view := *c
 	view.Members = make([]state.Member, len(pods))
@@ -54,9 +54,9 @@ type freedSpace struct {
 	peak int64
 }
 
-// readFreed adds when a compaction was last seen to free space, while a member is fragmented. A large compaction runs
-// for minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation forever.
-func (o *Observer) readFreed(c *state.Cluster) {
+// readFreedSpace adds when a compaction was last seen to free space, while a member is fragmented. A large compaction
+// runs for minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation forever.
+func (o *Observer) readFreedSpace(c *state.Cluster) {
 	last, unused := &o.memoryOf(c).freedSpace, int64(0)
 	for _, m := range c.Members {
 		unused += m.UnusedBytes()
@@ -70,8 +70,8 @@ func (o *Observer) readFreed(c *state.Cluster) {
 	c.Etcd.FreedAt = last.at
 }
 
-// describeOperation returns the state of a call at the start of the observation. One that ended later still counts as
-// running, because the members may have been asked while it blocked them. Its end triggers another observation.
+// describeOperation returns the state of a call at the start of the observation. A call that ended later still counts
+// as running, because the members may have been asked while it blocked them. Its end triggers another observation.
 func describeOperation(o etcd.Operation, began time.Time) state.Operation {
 	if o.Ended.After(began) {
 		return state.Operation{Running: true}

@@ -74,7 +74,7 @@ func TestRecallOperations(t *testing.T) {
 	}
 }
 
-func TestReadFreed_FollowsACompactionToItsEnd(t *testing.T) {
+func TestReadFreedSpace_FollowsACompactionToItsEnd(t *testing.T) {
 	o := &Observer{}
 	at := func(minute int) time.Time { return statetest.Now.Add(time.Duration(minute) * time.Minute) }
 	for minute, step := range []struct {
@@ -92,7 +92,7 @@ func TestReadFreed_FollowsACompactionToItsEnd(t *testing.T) {
 	} {
 		c := statetest.Formed(3).Database("1Gi", step.inUse, 1).Build()
 		c.Now = at(minute)
-		if o.readFreed(c); !c.Etcd.FreedAt.Equal(step.want) {
+		if o.readFreedSpace(c); !c.Etcd.FreedAt.Equal(step.want) {
 			t.Errorf("%s: freed at %s, want %s", step.what, c.Etcd.FreedAt, step.want)
 		}
 	}

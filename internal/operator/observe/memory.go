@@ -44,7 +44,8 @@ type clusterMemory struct {
 
 func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }
 
-// memoryOf must only be called by the cluster's reconcile. In the background, it would bring back a forgotten cluster.
+// memoryOf returns what the observer remembers about the cluster, and creates the entry if needed. Only the cluster's
+// reconcile may call it: a call in the background would bring back a forgotten cluster.
 func (o *Observer) memoryOf(c *state.Cluster) *clusterMemory {
 	mem := o.clusters.Of(clusterKey(c))
 	if mem == nil {

@@ -30,8 +30,8 @@ func (o *Observer) readNamespace(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// isClusterIncomplete reports whether a part of the cluster is being deleted, is missing, or does not answer: more than
-// one member, or the only one.
+// isClusterIncomplete reports whether a part of the cluster is being deleted, is missing, or does not answer. A single
+// missing or silent member counts only if it is the only member.
 func isClusterIncomplete(c *state.Cluster) bool {
 	lacking := 0
 	for _, m := range c.Members {

@@ -25,8 +25,8 @@ import (
 type objects struct {
 	pods    []state.Pod
 	volumes []state.Volume
-	// salvages by the name of the Pod.
-	salvages map[string]state.SeedPod
+	// seedPods are the Pods that fill the volume of a restore, recovery or takeover, by name.
+	seedPods map[string]state.SeedPod
 }
 
 // isRemoved reports whether the Pod is terminating because its member was removed. Its etcd must not be asked for its
@@ -47,7 +47,7 @@ func (o *Observer) readObjects(ctx context.Context, reader client.Reader, c *sta
 		return found, fmt.Errorf("list the Pods: %w", err)
 	}
 	for i := range pods.Items {
-		if !takeHelper(c, &pods.Items[i], &found) {
+		if !addHelperPod(c, &pods.Items[i], &found) {
 			addPod(c, &pods.Items[i], &found)
 		}
 	}
@@ -61,7 +61,7 @@ func (o *Observer) readObjects(ctx context.Context, reader client.Reader, c *sta
 	if err := errors.Join(readLatch(ctx, reader, c), readPlaceholders(ctx, reader, c)); err != nil {
 		return found, err
 	}
-	if err := readRecoveries(ctx, reader, c, in); err != nil {
+	if err := readReseeds(ctx, reader, c, in); err != nil {
 		return found, err
 	}
 	if err := errors.Join(readServices(ctx, reader, c, in), o.readServiceQuotas(ctx, reader, c)); err != nil {

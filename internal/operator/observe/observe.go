@@ -37,8 +37,8 @@ type Observer struct {
 	Live client.Reader
 	// Cache serves the lists of all nodes and PersistentVolumes, which are too large to read live. It may be nil.
 	Cache client.Reader
-	// Nodes reports whether the operator has permission to read nodes, PersistentVolumes and StorageClasses. Without it,
-	// the operator cannot take their failures into account.
+	// Nodes is whether the operator has permission to read nodes, PersistentVolumes and StorageClasses. Without it, the
+	// operator cannot take their failures into account.
 	Nodes bool
 	// DefaultPeerAddresses applies to clusters without spec.peerAddresses; empty means Stable.
 	DefaultPeerAddresses v1alpha1.PeerAddresses
@@ -90,7 +90,7 @@ func (o *Observer) Observe(
 		return nil, err
 	}
 	o.readMembers(ctx, c, objects)
-	if err := o.readSurroundings(ctx, reader, c); err != nil {
+	if err := o.readNodesAndRelatedObjects(ctx, reader, c); err != nil {
 		return nil, err
 	}
 	o.assessHealth(ctx, c)
@@ -114,7 +114,8 @@ func (o *Observer) readKubernetes(ctx context.Context, reader client.Reader, c *
 
 // readMembers asks etcd, and joins its answers with the Pods and PVCs into c.Members.
 func (o *Observer) readMembers(ctx context.Context, c *state.Cluster, found objects) {
-	// An etcd that waits for the holder's lock accepts connections, and would keep the observation waiting too.
+	// An etcd that waits for the holder Pod's lock on its database during a takeover accepts connections, and would keep
+	// the observation waiting too.
 	answers := o.askEtcd(ctx, c, slices.DeleteFunc(slices.Clone(found.pods), func(p state.Pod) bool {
 		return found.isRemoved(p) || c.Holder.Blocks(p)
 	}))
@@ -124,10 +125,11 @@ func (o *Observer) readMembers(ctx context.Context, c *state.Cluster, found obje
 	o.readServed(ctx, c)
 }
 
-// readSurroundings reads what depends on who the members are: their missing objects, their nodes and their storage.
-func (o *Observer) readSurroundings(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+// readNodesAndRelatedObjects reads the Kubernetes objects that can be looked up only once the members are known: Pods
+// and PVCs that seem to be missing, alias Services, the namespace, nodes, and the supply of volumes.
+func (o *Observer) readNodesAndRelatedObjects(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if err := errors.Join(
-		o.findHidden(ctx, c), o.findUnlabeled(ctx, c), o.findPrevious(ctx, c), o.readAliases(ctx, reader, c),
+		o.findHidden(ctx, c), o.findUnlabeled(ctx, c), o.findPreviousVolumes(ctx, c), o.readAliases(ctx, reader, c),
 	); err != nil {
 		return err
 	}
@@ -139,7 +141,7 @@ func (o *Observer) readSurroundings(ctx context.Context, reader client.Reader, c
 	if err := errors.Join(o.readNodes(ctx, reader, c), o.readSupplies(ctx, reader, c)); err != nil {
 		return err
 	}
-	o.readClasses(ctx, c)
+	o.readStorageClasses(ctx, c)
 	return nil
 }
 
@@ -148,13 +150,13 @@ func (o *Observer) assessHealth(ctx context.Context, c *state.Cluster) {
 	mem := o.memoryOf(c)
 	mem.sightings = mem.sightings.recordFirstSeen(c)
 	mem.oomKills = mem.oomKills.recordKills(c)
-	o.readFill(c)
-	o.readFreed(c)
+	o.forecastQuotaExhaustion(c)
+	o.readFreedSpace(c)
 	o.readLiveness(ctx, c)
 	o.readDetaches(ctx, c)
 	o.readEvictions(ctx, c)
 	c.Assess()
-	o.readSymptoms(ctx, c) // needs the leader, and assesses again if it finds stale voters
+	o.detectStaleVoters(ctx, c) // needs the leader, and assesses again if it finds stale voters
 }
 
 // readDetails takes the readings that depend on the members' health.
@@ -163,12 +165,12 @@ func (o *Observer) readDetails(ctx context.Context, reader client.Reader, c *sta
 	o.readPeers(ctx, c)
 	o.readSlowness(ctx, c) // after the hashes, because no member counts as slow while one hashes
 	o.readVersionStall(c)
-	o.readHelpers(ctx, c)
+	o.diagnoseHelperPods(ctx, c)
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)
 	o.readIssuance(ctx, c)
 	if err := o.readSource(ctx, c); err != nil || !o.Nodes {
 		return err
 	}
-	return o.readPlaces(ctx, reader, c)
+	return o.readPlacement(ctx, reader, c)
 }

@@ -10,14 +10,14 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestReadSurroundings_NodesOnlyIfAllowed(t *testing.T) {
+func TestReadNodesAndRelatedObjects_NodesOnlyIfAllowed(t *testing.T) {
 	for _, allowed := range []bool{false, true} {
 		c := statetest.Formed(1).Build()
 		c.Nodes = nil
 		node := c.Members[0].Pod.Node
 		api := kubetest.New(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Object.Namespace}},
 			&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}})
-		if err := (&Observer{Live: api, Nodes: allowed}).readSurroundings(t.Context(), api, c); err != nil {
+		if err := (&Observer{Live: api, Nodes: allowed}).readNodesAndRelatedObjects(t.Context(), api, c); err != nil {
 			t.Fatal(err)
 		}
 		if _, read := c.Nodes[node]; read != allowed || (c.Nodes != nil) != allowed {

@@ -10,8 +10,8 @@ import (
 // oomReportTime is how long an OOM kill is reported, unless the member's memory settings change.
 const oomReportTime = time.Hour
 
-// oomKills remembers OOM kills. A Pod forgets one when its container exits again, and does not record which limit was
-// exceeded, so the limit is taken when the kill is first seen.
+// oomKills remembers OOM kills. A Pod's status loses an OOM kill when its container exits again, and does not record
+// which limit was exceeded, so the limit is taken when the kill is first seen.
 type oomKills struct {
 	// began is the first observation. Of earlier kills, only those that the status reports count.
 	began time.Time

@@ -18,7 +18,8 @@ const silenceWindow = time.Second
 // A leader keeps writing to a hung machine until the connection's buffer is full, and gives up 5 seconds later. The
 // second of its two connections then does the same (etcd server/etcdserver/api/rafthttp/stream.go).
 const (
-	// stuckTime is the longest that both take to time out, unless the leader has almost nothing to send.
+	// stuckTime is the longest that both connections to a hung peer take to time out, unless the leader has almost nothing
+	// to send.
 	stuckTime = 30 * time.Second
 	// stuckPoll is how often to check whether the leader has closed the connections.
 	stuckPoll = time.Second
@@ -91,8 +92,8 @@ func (o *Observer) followSnapshot(c *state.Cluster, r etcd.PeerReading) {
 // shutdownPoll is how often the leader is asked about a member that is shutting down.
 const shutdownPoll = 200 * time.Millisecond
 
-// shuttingDown reports whether a member that is stopped for its removal has closed its client port. Its machine does
-// not hang then. etcd leaves raft only after its last request has ended (server/embed/etcd.go, Close).
+// shuttingDown reports whether a member that is stopped for its removal has closed its client port. That shows that its
+// machine is not hung. etcd leaves raft only after its last request has ended (server/embed/etcd.go, Close).
 func shuttingDown(m state.Member) bool {
 	return m.Retiring() && m.Pod != nil && m.Pod.Terminating && m.Probe.Refused
 }
@@ -170,7 +171,8 @@ func (r reading) trafficWith(id uint64) peerTraffic {
 	}
 }
 
-// isSameConnection reports whether the reading is of the same leadership and the same state of the connection.
+// isSameConnection reports whether both readings come from the same leader and term, with the connection in the same
+// state.
 func (h peerTraffic) isSameConnection(now peerTraffic) bool {
 	return h.leadership == now.leadership && h.connected == now.connected && h.received <= now.received
 }
@@ -186,10 +188,10 @@ func (h peerTraffic) estimateBlockTime(now peerTraffic, silence time.Duration) t
 }
 
 // peerReadings is how much the leader had received, by the IDs of peers that do not answer. It is remembered, so that
-// no observation has to wait to prove a silence: each compares its reading with a former one.
+// no observation has to wait to prove a silence: each compares its reading with an earlier reading.
 type peerReadings map[uint64]peerTraffic
 
-// verdict on a peer.
+// verdict is whether the leader hears from a peer that does not answer the operator.
 type verdict struct {
 	peer state.Peer
 	// again is the time until another reading could change the verdict; zero if there is no need for one.

@@ -14,7 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readPlaceholders reads the cluster's placeholders. One without an owner is inherited, like a volume.
+// readPlaceholders reads the cluster's placeholder Pods, which ask an autoscaler for nodes. A Pod without an owner is
+// inherited, like a volume.
 func readPlaceholders(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var pods corev1.PodList
 	if err := reader.List(ctx, &pods, client.InNamespace(c.Object.Namespace),

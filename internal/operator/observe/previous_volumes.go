@@ -17,8 +17,9 @@ import (
 
 var ordinal = regexp.MustCompile(`-\d+$`)
 
-// findPrevious fills in c.PreviousVolumes. The cache has only the operator's own PVCs.
-func (o *Observer) findPrevious(ctx context.Context, c *state.Cluster) error {
+// findPreviousVolumes finds the PVCs of an earlier etcd that the cluster's annotation names, while the cluster could
+// start empty. It reads live, because the cache has only the operator's own PVCs.
+func (o *Observer) findPreviousVolumes(ctx context.Context, c *state.Cluster) error {
 	names := strings.Fields(strings.ReplaceAll(c.Object.Annotations[v1alpha1.AnnotationPreviousVolumes], ",", " "))
 	if len(names) == 0 || !c.MayStartEmpty() {
 		return nil

@@ -66,7 +66,7 @@ func (*networkProber) ReadLiveness(ctx context.Context, address, path string) et
 func (*networkProber) Time(
 	ctx context.Context, limit time.Duration, call func(context.Context) error,
 ) (time.Duration, error) {
-	return ownClock(ctx, limit, call)
+	return timeCall(ctx, limit, call)
 }
 
 // logOversized explains why a member's metrics count as unknown. Other causes show in the member's health.

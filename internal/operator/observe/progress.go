@@ -19,15 +19,17 @@ import (
 type progress struct {
 	// at is when the cluster last made progress.
 	at time.Time
-	// reached are its milestones so far.
+	// reached are the cluster's milestones so far.
 	reached map[string]bool
-	// background are the reasons that status.waits listed while it was Ready. They do not explain why it no longer is.
+	// background are the reasons that status.waits listed while the cluster was Ready. They do not explain why it is no
+	// longer Ready.
 	background []string
 	// processes identifies the containers that ran when a voter became unhealthy. readySince is when the cluster became
 	// Ready again.
 	processes  string
 	readySince time.Time
-	// waitBegan and waitEnded are about the first wait for a member that has a deadline.
+	// waitBegan and waitEnded track the first time that the operator waits for a member until a deadline; see
+	// excuseFirstWait.
 	waitBegan, waitEnded bool
 }
 
@@ -36,10 +38,10 @@ const stableReadyTime = time.Minute
 
 // mayRelapse reports whether the cluster has only just become Ready, without any change that would explain it.
 func (p progress) mayRelapse(c *state.Cluster) bool {
-	return p.processes == processesOf(c) && (p.readySince.IsZero() || c.Now.Sub(p.readySince) < stableReadyTime)
+	return p.processes == processFingerprint(c) && (p.readySince.IsZero() || c.Now.Sub(p.readySince) < stableReadyTime)
 }
 
-func processesOf(c *state.Cluster) string {
+func processFingerprint(c *state.Cluster) string {
 	text := fmt.Sprint(c.Object.Generation)
 	for _, p := range c.Pods() {
 		text += " " + p.ContainerID
@@ -47,7 +49,8 @@ func processesOf(c *state.Cluster) string {
 	return text
 }
 
-// resetIfStable starts over, unless the cluster may relapse.
+// resetIfStable forgets the progress of a cluster that is Ready, unless it has only just become Ready and may fail
+// again.
 func (p progress) resetIfStable(c *state.Cluster, resting bool) progress {
 	if !resting && p.processes != "" && p.mayRelapse(c) {
 		p.readySince = cmp.Or(p.readySince, c.Now)
@@ -72,7 +75,7 @@ func (p progress) addObservation(c *state.Cluster) progress {
 	if p.reached == nil {
 		p.reached = map[string]bool{}
 		if !c.AllVotersHealthy() {
-			p.processes = processesOf(c)
+			p.processes = processFingerprint(c)
 		}
 	}
 	p.readySince = time.Time{}

@@ -16,8 +16,8 @@ import (
 // over.
 type published map[state.CertificateName]pki.Pair
 
-// rememberCertificates keeps the certificates that are accepted. For a lost one it finds out whether the last one is
-// still good.
+// rememberCertificates keeps a copy of each valid certificate in memory. If a certificate's Secret is lost, it finds
+// out whether the copy is still good.
 func (o *Observer) rememberCertificates(c *state.Cluster, secrets secretsByName) {
 	if !c.TLS.Managed {
 		return

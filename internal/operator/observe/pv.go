@@ -32,7 +32,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 		if err != nil {
 			return err
 		}
-		if pv == nil || (m.Health == state.Healthy && !onMissingNode(c, m) && o.mayStay(ctx, reader, c, m)) {
+		if pv == nil || (m.Health == state.Healthy && !onMissingNode(c, m) && o.specAllowsNode(ctx, reader, c, m)) {
 			continue
 		}
 		if nodes == nil {
@@ -49,8 +49,8 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 	return nil
 }
 
-// findMemberHosts finds the hosts of a member's volume.
-// Invariant: the cached list alone never decides that its own node can no longer attach it.
+// findMemberHosts finds the nodes that can attach a member's volume.
+// Invariant: the cached list alone never decides that the member's own node can no longer attach the volume.
 func findMemberHosts(
 	ctx context.Context, reader client.Reader, pv *corev1.PersistentVolume, nodes scheduling.Nodes, m *state.Member,
 ) error {
@@ -64,8 +64,8 @@ func findMemberHosts(
 	return findHosts(pv, scheduling.Nodes{{Node: &own}}, m.Volume.PV)
 }
 
-// mayStay reports whether the spec is known to admit the member's node.
-func (o *Observer) mayStay(ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member) bool {
+// specAllowsNode reports whether the spec is known to admit the member's node.
+func (o *Observer) specAllowsNode(ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member) bool {
 	var node corev1.Node
 	if !scheduling.LimitsNodes(c.Object) {
 		return true
@@ -82,8 +82,9 @@ func onMissingNode(c *state.Cluster, m *state.Member) bool {
 	return !exists
 }
 
-// readPV reads a PersistentVolume; nil if it was deleted or replaced by another of the same name. One that appears to
-// be missing is read again live, because the cache may show a bound PVC before it shows the PersistentVolume.
+// readPV reads a PersistentVolume; nil if it was deleted or replaced by another of the same name. A PersistentVolume
+// that appears to be missing is read again live, because the cache may show a bound PVC before it shows the
+// PersistentVolume.
 func (o *Observer) readPV(
 	ctx context.Context, reader client.Reader, v *state.Volume,
 ) (*corev1.PersistentVolume, error) {
@@ -114,8 +115,8 @@ func boundPV(ctx context.Context, reader client.Reader, v *state.Volume) (*corev
 	return &pv, nil
 }
 
-// isZonal reports whether the volume's affinity names no single host. A storage driver may do that with a label of its
-// own, whose value is the name of the volume's last node.
+// isZonal reports whether the volume's affinity names no single host. A storage driver may name a host with a label of
+// its own, whose value is the name of the volume's last node.
 func isZonal(pv *corev1.PersistentVolume, node string) bool {
 	if pv.Spec.NodeAffinity == nil || pv.Spec.NodeAffinity.Required == nil {
 		return true

@@ -30,7 +30,8 @@ func lacksNode(c *state.Cluster, m state.Member) bool {
 	return m.Health == state.Unhealthy && m.NodeName() != "" && !c.Nodes[m.NodeName()].Ready
 }
 
-// findRoom tries the templates in the order in which a new member gets them.
+// findRoom finds out whether a node could run a new member, and sets c.NoRoom if not. It tries the last spec known to
+// work first and then the current spec, as a new member would.
 func (o *Observer) findRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if member.Unproven(c) {
 		proven := member.AsProven(c)
@@ -88,14 +89,14 @@ const relapseTime = time.Hour
 type shortage struct {
 	state.Shortage
 
-	// began is when it was first seen, and overdue when it was last seen to outlast spec.repair.after.
+	// began is when the shortage was first seen, and overdue is when it was last seen to outlast spec.repair.after.
 	began, overdue time.Time
 }
 
 // shortages are by the ID of the voter.
 type shortages map[uint64]shortage
 
-// record sets c.Shortages, and returns those that still matter.
+// record sets c.Shortages, and returns the shortages that must still be remembered.
 func (last shortages) record(c *state.Cluster) shortages {
 	kept := shortages{}
 	for _, m := range c.Voters() {

@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// takeHelper records an inspection, seed or holder Pod, and reports whether the Pod is a helper Pod.
-func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
+// addHelperPod records a Pod that inspects, fills or holds a volume, and reports whether the Pod is a helper Pod.
+func addHelperPod(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 	component := pod.Labels[metadata.ComponentLabel]
 	if component == jobs.ComponentArchiveKeeper {
 		return true // a restore test has the labels of a restore, but belongs to its EtcdArchive
@@ -39,16 +39,16 @@ func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 		c.Inspections = append(c.Inspections, i)
 		slices.SortFunc(c.Inspections, func(a, b state.Inspection) int { return cmp.Compare(a.Pod, b.Pod) })
 	default:
-		if found.salvages == nil {
-			found.salvages = map[string]state.SeedPod{}
+		if found.seedPods == nil {
+			found.seedPods = map[string]state.SeedPod{}
 		}
-		found.salvages[pod.Name] = jobs.ParseSeedPod(pod)
+		found.seedPods[pod.Name] = jobs.ParseSeedPod(pod)
 	}
 	return true
 }
 
-// readRecoveries reads the records of recoveries that an administrator approved.
-func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
+// readReseeds reads the ConfigMaps that record restores, recoveries and takeovers.
+func readReseeds(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
 	var configMaps corev1.ConfigMapList
 	in = append(slices.Clone(in), client.MatchingLabels{
 		metadata.LabelCluster: c.Object.Name, metadata.ComponentLabel: metadata.ComponentRecovery,
@@ -73,19 +73,20 @@ func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster,
 	return nil
 }
 
-// assignToReseeds moves objects from the cluster to the recovery that they belong to. Before the new cluster takes the
-// lost one's place, that is the volume of the new one. After that, it is the volumes of the lost one, and Pods on them.
+// assignToReseeds moves Pods and PVCs from o to the restore, recovery or takeover that they belong to, and returns the
+// rest. Before the switch to the new cluster, that is the new cluster's volume. After the switch, it is the old
+// cluster's volumes and the Pods on them.
 func assignToReseeds(c *state.Cluster, o objects) objects {
 	if c.Latch == nil {
 		return o // without the latch, the current lineage is unknown
 	}
 	for _, r := range c.Reseeds {
 		name := jobs.SeedPodName(c.Object.Name, r.ID())
-		if s, found := o.salvages[name]; found {
+		if s, found := o.seedPods[name]; found {
 			r.SeedPod = &s
-			delete(o.salvages, name)
+			delete(o.seedPods, name)
 		}
-		rest := objects{salvages: o.salvages}
+		rest := objects{seedPods: o.seedPods}
 		for _, p := range o.pods {
 			if p.Volume != "" && r.Switched(c.Latch) && state.BaseToken(p.Token) == state.BaseToken(r.From) {
 				r.Strays = append(r.Strays, p)
@@ -107,8 +108,8 @@ func assignToReseeds(c *state.Cluster, o objects) objects {
 		}
 		o = rest
 	}
-	for _, name := range slices.Sorted(maps.Keys(o.salvages)) {
-		c.OrphanedSeedPods = append(c.OrphanedSeedPods, o.salvages[name])
+	for _, name := range slices.Sorted(maps.Keys(o.seedPods)) {
+		c.OrphanedSeedPods = append(c.OrphanedSeedPods, o.seedPods[name])
 	}
 	return o
 }

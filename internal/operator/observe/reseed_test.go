@@ -99,7 +99,7 @@ func TestJoin_PodsOfLostClusterAreStrays(t *testing.T) {
 	}
 }
 
-func TestTakeHelper_InspectionPodOwner(t *testing.T) {
+func TestAddHelperPod_InspectionPodOwner(t *testing.T) {
 	tests := map[string]struct {
 		owner                types.UID
 		inspections, foreign int
@@ -117,7 +117,7 @@ func TestTakeHelper_InspectionPodOwner(t *testing.T) {
 				pod.OwnerReferences = []metav1.OwnerReference{{UID: test.owner, Controller: new(true)}}
 			}
 			c := &state.Cluster{Object: object}
-			if !takeHelper(c, pod, &objects{}) {
+			if !addHelperPod(c, pod, &objects{}) {
 				t.Fatal("the Pod is mistaken for a member's")
 			}
 			if len(c.Inspections) != test.inspections || len(c.Leftovers.Foreign) != test.foreign {
@@ -138,7 +138,7 @@ func TestJoin_SalvagePodWithoutRecoveryIsGivenUp(t *testing.T) {
 			},
 		},
 	}
-	joinMembers(c, objects{salvages: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, answers{})
+	joinMembers(c, objects{seedPods: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, answers{})
 	if c.Reseeds[0].SeedPod == nil || c.Reseeds[0].SeedPod.Pod != name {
 		t.Errorf("the salvage of the recovery is %v, want %s", c.Reseeds[0].SeedPod, name)
 	}

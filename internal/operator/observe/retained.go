@@ -21,8 +21,8 @@ func lacksRecords(pvc *corev1.PersistentVolumeClaim) bool {
 	return pvc.Annotations[metadata.AnnotationToken] == "" && pvc.Annotations[metadata.AnnotationMemberID] == ""
 }
 
-// filterRetired returns the volumes of former members that may still hold usable data.
-func filterRetired(volumes []state.Volume) []state.Volume {
+// usableRetiredVolumes returns the volumes of former members that may still hold usable data.
+func usableRetiredVolumes(volumes []state.Volume) []state.Volume {
 	var kept []state.Volume
 	for _, v := range volumes {
 		if v.Retired && v.Started && !v.Evidence && v.WhyUnusable() == "" {
@@ -33,7 +33,7 @@ func filterRetired(volumes []state.Volume) []state.Volume {
 }
 
 // findUnlabeled looks for PVCs that are named like a member's, but that the cache lacks because they have no label.
-// They matter before a new cluster starts, and while members that the latch records cannot be found.
+// They matter before a new cluster starts, and while members in the bootstrap record (the latch) cannot be found.
 func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
 	unknown := unfoundMembers(c)
 	isNew := c.IsNew() && (c.MayStartEmpty() || c.ActiveReseed().Kind() == state.KindQuorumLoss)
@@ -61,7 +61,8 @@ func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// unfoundMembers are the members that only the latch records, while etcd's member list is unknown.
+// unfoundMembers are the members that are in the bootstrap record (the latch) but have no PVC, while etcd's member list
+// is unknown.
 func unfoundMembers(c *state.Cluster) []uint64 {
 	if c.Ephemeral() || !c.Formed() || c.Etcd.Listed {
 		return nil

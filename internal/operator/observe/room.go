@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readRoom finds out whether any node has room for a member that is to get more cpu or memory, or whose node can never
-// give it as much as the spec asks for. Only then does it help to create the Pod again.
-func (o *Observer) readRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+// readResizeRoom finds out whether any node has room for a member that is to get more cpu or memory, or whose node can
+// never give it as much as the spec asks for. Only then does it help to create the Pod again.
+func (o *Observer) readResizeRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var nodes scheduling.Nodes
 	for i := range c.Members {
 		m := &c.Members[i]

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestReadRoom(t *testing.T) {
+func TestReadResizeRoom(t *testing.T) {
 	node := func(name, zone, cpu string, change ...func(*corev1.Node)) *corev1.Node {
 		n := nodeIn(name, zone, corev1.ConditionTrue)
 		n.Status.Allocatable = corev1.ResourceList{
@@ -116,7 +116,7 @@ func TestReadRoom(t *testing.T) {
 			}
 			api := kubetest.New(t, objects...)
 			o := &Observer{Live: api}
-			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readRoom(t.Context(), api, c)); err != nil {
+			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readResizeRoom(t.Context(), api, c)); err != nil {
 				t.Fatal(err)
 			}
 			if got := c.Members[1].Pod.Resize.Room; got != row.want {

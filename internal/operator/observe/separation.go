@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// findColocated finds the voters that could not restart with an unproven template, because it has new rules to keep
-// members apart.
+// findColocated finds the voters that could not restart with a changed spec, because it has new rules to keep members
+// apart.
 func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if !member.HasUnprovenSeparation(c) {
 		return nil
@@ -40,8 +40,9 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 	return nil
 }
 
-// findSkewed finds the voters that could not restart where a scale-down has left them. It removes unhealthy voters
-// first, so all of a zone may be gone, and the scheduler checks a spread constraint again for each new Pod.
+// findSkewed finds the voters that could not restart where a scale-down has left them. A scale-down removes unhealthy
+// voters first, so all voters of a zone may be gone, and the scheduler checks a spread constraint again for each new
+// Pod.
 func (o *Observer) findSkewed(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	mustMoveBack := func(m state.Member) bool { return m.ScaledDown() && m.Slot >= c.Replicas() }
 	if !slices.ContainsFunc(c.Members, mustMoveBack) || len(member.Separation(c.Object)) == 0 ||

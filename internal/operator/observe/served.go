@@ -17,8 +17,8 @@ import (
 // handshakeTimeout bounds the handshake that shows which certificate a process serves.
 const handshakeTimeout = time.Second
 
-// served is what each process was last seen to serve, by Pod UID. Only a process that serves something other than what
-// is published is queried again, so none is in the steady state.
+// served has the certificates that each etcd process was last seen to serve, by Pod UID. Only a process that serves
+// something other than what is published is queried again, so no process is queried in the steady state.
 type served map[types.UID]state.ServedCertificates
 
 // readServed finds out which certificates the members serve. Only a new connection proves that a renewal has arrived.

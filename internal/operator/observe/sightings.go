@@ -20,9 +20,9 @@ type sightingKey struct {
 	ready bool
 }
 
-// sightings are when this operator first saw each state. Clock skew, a clock change or a suspended machine must not
-// lengthen the time that something has been unready, or a member would be replaced too early. So plans compare this
-// process's times, which are monotonic, unlike the timestamps from Kubernetes.
+// sightings are when this operator process first saw each state of a Pod or node. Clock skew, a clock change or a
+// suspended machine must not lengthen the time that something has been unready, or a member would be replaced too
+// early. So plans compare this process's times, which are monotonic, unlike the timestamps from Kubernetes.
 type sightings map[sightingKey]time.Time
 
 // recordFirstSeen replaces the Kubernetes timestamps at which Pods and nodes became unready with the times at which the

@@ -10,9 +10,9 @@ import (
 )
 
 // The process is stopped during the call, as by a CPU limit.
-func TestOwnClock_LeavesOutTheOperatorsDelay(t *testing.T) {
+func TestTimeCall_LeavesOutTheOperatorsDelay(t *testing.T) {
 	began := time.Now()
-	took, err := ownClock(t.Context(), 0, func(ctx context.Context) error {
+	took, err := timeCall(t.Context(), 0, func(ctx context.Context) error {
 		script := "kill -STOP $0; sleep 1; kill -CONT $0"
 		return exec.CommandContext(ctx, "sh", "-c", script, strconv.Itoa(os.Getpid())).Run()
 	})

@@ -12,13 +12,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/slowness"
 )
 
-// tick is the step in which ownClock counts.
+// tick is the step in which timeCall counts.
 const tick = 10 * time.Millisecond
 
-// ownClock makes a call, cancels it after the limit unless that is zero, and returns how long the operator waited for
+// timeCall makes a call, cancels it after the limit unless that is zero, and returns how long the operator waited for
 // the answer. A tick that comes late counts no more than a punctual one: meanwhile the operator was throttled or had
 // other work, and could not have seen the answer.
-func ownClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
+func timeCall(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(limit, time.Hour))
 	defer cancel()
 	answer := make(chan error)
@@ -65,8 +65,9 @@ type timedClient struct {
 	status, read, ping time.Duration
 }
 
-// Status implements etcd.Client. A status waits for the database's lock, which a hung disk holds. The member's own list
-// does not, so it shows whether the process runs, and how fast its network and CPU are.
+// Status implements etcd.Client. A status waits for the database's lock, which a hung disk holds. A request for the
+// member's own member list does not, so that request shows whether the process runs, and how fast its network and CPU
+// are.
 func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
 	var pinging sync.WaitGroup
 	ctx, cancel := context.WithCancel(ctx)

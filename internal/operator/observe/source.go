@@ -24,15 +24,15 @@ import (
 )
 
 const (
-	// askTimeout bounds a question to the source. askInPause applies after the copy, when it could delay the switch:
-	// a source that is being stopped has no quorum, and does not respond.
+	// askTimeout bounds a request to the etcd that is taken over (the source). askInPause applies after the copy, when it
+	// could delay the switch: a source that is being stopped has no quorum, and does not respond.
 	askTimeout = 5 * time.Second
 	askInPause = time.Second
 	// returnInterval is the shortest time between two checks whether a source that was replaced runs again.
 	returnInterval = 30 * time.Second
 )
 
-// sourceMemory is what the operator remembers of the source of one record.
+// sourceMemory is what the operator remembers about the etcd that one takeover copies (the source).
 type sourceMemory struct {
 	record types.UID
 	// watching reports whether watches may be open.
@@ -46,7 +46,7 @@ type sourceMemory struct {
 	policies policiesReading
 }
 
-// sourceReader makes one observation of a source.
+// sourceReader makes one observation of the etcd that is taken over (the source).
 type sourceReader struct {
 	sources source.Client
 	live    client.Reader
@@ -116,7 +116,8 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 	return nil
 }
 
-// SourceAccess returns how to reach the source of r, and a problem with its Secret, if there is one.
+// SourceAccess returns how to reach the etcd that the takeover r copies, and a problem with its Secret, if there is
+// one.
 func SourceAccess(
 	ctx context.Context, live client.Reader, c *state.Cluster, r *state.Reseed,
 ) (a source.Access, problem string, err error) {
@@ -143,7 +144,8 @@ func SourceAccess(
 	return a, "", nil
 }
 
-// readCredentials does not fail the observation, because a takeover must still be canceled on time.
+// readCredentials reads the Secret for connecting to the source. An error does not fail the observation, because a
+// takeover must still be canceled on time.
 func (s *sourceReader) readCredentials(ctx context.Context) {
 	access, problem, err := SourceAccess(ctx, s.live, s.c, s.r)
 	if err != nil {
@@ -156,7 +158,8 @@ func (s *sourceReader) readCredentials(ctx context.Context) {
 func (s *sourceReader) watchURLs(ctx context.Context) {
 	found, members := s.c.Source, s.r.SourceMembers()
 	for _, p := range s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID) {
-		// The old names may lead to the first member by now, which does not identify itself while it waits for the lock.
+		// The old names may lead to the first member by now, which does not identify itself while it waits for the holder
+		// Pod's lock.
 		if p.Answers && (!p.Unidentified || len(s.c.Pods()) == 0) {
 			found.Answering = append(found.Answering, p.URL)
 		}
@@ -196,8 +199,9 @@ func (s *sourceReader) askState(ctx context.Context, timeout time.Duration) {
 	s.c.Source.Answer = found
 }
 
-// askBehindFence keeps the last answer since the copy, which decides once the source has stopped. It does not wait for
-// a source that cannot have a quorum.
+// askBehindFence asks the source for its state after the final copy, while its writes are blocked (fenced). It keeps
+// the last answer, which shows whether the copy is complete once the source has stopped. It does not wait for a source
+// that cannot have a quorum.
 func (s *sourceReader) askBehindFence(ctx context.Context) {
 	found, members := s.c.Source, s.r.SourceMembers()
 	running := slices.DeleteFunc(slices.Clone(members), func(url string) bool {
@@ -228,7 +232,8 @@ func (s *sourceReader) checkReturn(ctx context.Context) {
 	s.c.Source = &state.TakeoverSource{Returned: s.known.returned}
 }
 
-// hasRunningPod finds a source that cannot be asked, because its Pod names lead to the members.
+// hasRunningPod reports whether a Pod of the source is running. That detects a source that cannot be asked, because its
+// Pod DNS names now lead to this cluster's members.
 func (s *sourceReader) hasRunningPod(ctx context.Context) bool {
 	return slices.ContainsFunc(certs.PodNames(s.c.Object), func(name string) bool {
 		host, service, _ := strings.Cut(name, ".")
@@ -238,7 +243,7 @@ func (s *sourceReader) hasRunningPod(ctx context.Context) bool {
 	})
 }
 
-// awaitReturn asks the source during a rollback: before the members stop, and again once they all have.
+// awaitReturn asks the source during a rollback: before the members stop, and again once they have all stopped.
 func (s *sourceReader) awaitReturn(ctx context.Context) {
 	s.known.returned = false
 	if !s.c.StoppedForRollBack() || (!s.r.Takeover.Resumed && len(s.c.Pods()) == 0) {

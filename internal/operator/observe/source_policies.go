@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// policiesInterval limits how often all NetworkPolicies are listed, because a takeover can wait days for its consent.
+// policiesInterval limits how often all NetworkPolicies are listed, because a takeover can wait days for approval.
 const policiesInterval = 15 * time.Second
 
 // policiesReading is the last check of the NetworkPolicies, for one generation of the spec.
@@ -24,7 +24,8 @@ type policiesReading struct {
 	generation int64
 }
 
-// readPolicies finds the NetworkPolicies that would cut off the source's clients. The cache has only our own.
+// readPolicies finds the NetworkPolicies that would cut off the source's clients. The cache has only the operator's own
+// NetworkPolicies.
 func (s *sourceReader) readPolicies(ctx context.Context) {
 	if s.r.Trial() == nil {
 		return

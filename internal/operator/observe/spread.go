@@ -13,9 +13,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readSpare looks for a node that could run a member and has none. It does so only while one node holds a majority of
-// the voters.
-func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+// findSpareNode looks for a node that could run a member and has none. It does so only while one node holds a majority
+// of the voters.
+func (o *Observer) findSpareNode(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if c.CrowdedNode() == "" || member.OwnAntiAffinity(c.Object) {
 		return nil // with the user's own anti-affinity, a new member might not be scheduled on the spare node
 	}
@@ -33,7 +33,8 @@ func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state
 	return findMovable(ctx, reader, c, nodes)
 }
 
-// findMovable finds the members of the crowded node that could restart on the spare one with their volumes.
+// findMovable finds the voters on the node that holds a majority that could restart on the spare node with their
+// volumes.
 func findMovable(ctx context.Context, reader client.Reader, c *state.Cluster, nodes scheduling.Nodes) error {
 	for _, m := range c.Voters() {
 		if m.Volume == nil || m.NodeName() != c.CrowdedNode() {

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestReadSpare_VotersShareANode(t *testing.T) {
+func TestFindSpareNode_VotersShareANode(t *testing.T) {
 	together := func(slots ...int) *statetest.Builder {
 		b := statetest.Formed(3)
 		for _, slot := range slots {
@@ -53,7 +53,7 @@ func TestReadSpare_VotersShareANode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c, api := test.cluster.Build(), kubetest.New(t, node("node-0", corev1.ConditionTrue), test.other)
 			o := &Observer{Live: api}
-			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readSpare(t.Context(), api, c)); err != nil {
+			if err := errors.Join(o.readNodes(t.Context(), api, c), o.findSpareNode(t.Context(), api, c)); err != nil {
 				t.Fatal(err)
 			}
 			if c.Spare != test.want {

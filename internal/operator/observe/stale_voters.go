@@ -16,12 +16,14 @@ const (
 	// the leader. etcd repeats a read's request to the leader every 500 ms.
 	promptTime     = 500 * time.Millisecond
 	unansweredTime = 3 * time.Second
-	// A symptom counts once it was seen in symptomChecks observations in a row, and for symptomTime.
+	// A symptom of stale voters (see hasSymptom) counts once it was seen in symptomChecks observations in a row, and for
+	// symptomTime.
 	symptomChecks = 3
 	symptomTime   = 10 * time.Second
 )
 
-// memberTerm is one process of a member in one raft term. Its voters can only become stale at a start.
+// memberTerm is one process of a member in one raft term. A member's raft state can lose track of the voters only when
+// its process starts.
 type memberTerm struct {
 	member    uint64
 	container string
@@ -44,7 +46,8 @@ func (v votersCheck) addResult(now time.Time, result state.RaftVoters) votersChe
 	return votersCheck{result: result, first: v.first, last: now, count: v.count + 1}
 }
 
-// askLeaders checks the voters of each member that claims to lead, once in a term. It retries less and less often.
+// askLeaders checks, once per term, whether each member that claims to lead has the current voters in its raft state.
+// It retries a failed check less and less often.
 func (o *Observer) askLeaders(ctx context.Context, c *state.Cluster, a *answers, pods []state.Pod, clients podClients) {
 	if !c.Formed() {
 		return
@@ -71,8 +74,8 @@ func (o *Observer) askLeaders(ctx context.Context, c *state.Cluster, a *answers,
 	mem.leaderChecks = kept
 }
 
-// compareVoters compares a leader's raft with its member list. Invariant: a membership change in flight is not taken
-// for a forgotten one, because the linearizable lists before and after it differ.
+// compareVoters compares the peers in a leader's raft state with its member list. Invariant: a membership change in
+// flight is not taken for a forgotten one, because the linearizable lists before and after it differ.
 func compareVoters(ctx context.Context, leader etcd.Client) state.RaftVoters {
 	ctx, cancel := context.WithTimeout(ctx, 2*promptTime)
 	defer cancel()
@@ -109,8 +112,9 @@ func (a *answers) leadsMinority(leader uint64) bool {
 	return followers[leader] < majority && (a.raftVoters[leader] == state.VotersStale || most >= majority)
 }
 
-// readSymptoms detects stale voters from a member's behavior, where a leader's raft status cannot show them.
-func (o *Observer) readSymptoms(ctx context.Context, c *state.Cluster) {
+// detectStaleVoters finds members whose raft state has an outdated list of voters. It judges by their behavior, for the
+// cases that a leader's raft status cannot show.
+func (o *Observer) detectStaleVoters(ctx context.Context, c *state.Cluster) {
 	mem, kept := o.memoryOf(c), votersChecks{}
 	for i := range c.Members {
 		m := &c.Members[i]
@@ -142,7 +146,7 @@ func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Me
 	if err != nil {
 		return false
 	}
-	_, err = ownClock(ctx, promptTime, func(ctx context.Context) error { _, err := client.Alarms(ctx); return err })
+	_, err = timeCall(ctx, promptTime, func(ctx context.Context) error { _, err := client.Alarms(ctx); return err })
 	if err != nil {
 		return false
 	}
@@ -150,11 +154,11 @@ func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Me
 		status, err := client.Status(ctx)
 		return err == nil && status.Leader == m.ID && status.Term == m.Probe.Term && m.Probe.Term <= leaderTerm(c)
 	}
-	_, err = ownClock(ctx, unansweredTime, client.Read)
+	_, err = timeCall(ctx, unansweredTime, client.Read)
 	return errors.Is(err, context.DeadlineExceeded)
 }
 
-// leaderTerm is the term in which the agreed leader is followed. A leader of a later one may just have been elected.
+// leaderTerm is the term in which the agreed leader is followed. A leader of a later term may just have been elected.
 func leaderTerm(c *state.Cluster) (term uint64) {
 	for _, m := range c.Members {
 		if m.Probe.Leader == c.Etcd.Leader {

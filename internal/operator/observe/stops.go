@@ -8,8 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// NotePod records clean stops, and must be called for every Pod event. The kubelet deletes a Pod right after it reports
-// the exit code, so a reconcile would rarely see that. A stop that was missed counts as a crash.
+// NotePod records whether a member's etcd has exited cleanly, and must be called for every Pod event. The kubelet
+// deletes a Pod right after it reports the exit code, so a reconcile would rarely see that. A stop that was missed
+// counts as a crash.
 func (o *Observer) NotePod(pod *corev1.Pod) {
 	switch mem := o.clusters.Of(pod.Namespace + "/" + pod.Labels[metadata.LabelCluster]); {
 	case mem == nil:

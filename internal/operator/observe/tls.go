@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readTLS describes the certificates of the cluster, and gives the operator's own to its etcd clients. The observation
-// holds no private key.
+// readTLS describes the certificates of the cluster, and gives the operator's own certificate to its etcd clients. The
+// observation holds no private key.
 func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.Cluster, found objects) error {
 	if !metadata.WantsTLS(c.Object) {
 		return nil
@@ -55,7 +55,8 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 	return nil
 }
 
-// setTrust decides what members must trust and require of each other, which depends on their current settings.
+// setTrust decides which CAs the members must trust, and whether they check each other's names. That depends on their
+// current settings.
 func setTrust(c *state.Cluster) {
 	if t := c.TLS; t != nil {
 		t.AnyPeerName = certs.AcceptsAnyPeerName(c)
@@ -229,7 +230,7 @@ func highestSlot(found objects) int {
 }
 
 // useCertificates gives the etcd clients the operator's certificate, and the CAs that must have issued the members'
-// certificates. Damaged ones are reported elsewhere, and the clients keep using the previous ones.
+// certificates. Damaged certificates are reported elsewhere, and the clients keep using the previous certificates.
 func (o *Observer) useCertificates(c *state.Cluster, secrets secretsByName) {
 	cluster := clusterKey(c)
 	read := func(name state.CertificateName) (tls.Certificate, pki.Bundle, bool) {
@@ -244,7 +245,8 @@ func (o *Observer) useCertificates(c *state.Cluster, secrets secretsByName) {
 		certificate, err := tls.X509KeyPair(pair.Cert, pair.Key)
 		return certificate, bundle, err == nil
 	}
-	// While the CA's key is lost, a damaged certificate cannot be replaced. Another one of the same side works too.
+	// While the CA's key is lost, a damaged certificate cannot be replaced. Any other certificate from the client CA works
+	// too.
 	for _, name := range []state.CertificateName{
 		state.OperatorCertificate, state.ServerCertificate, state.ClientCertificate,
 	} {

@@ -32,7 +32,8 @@ func (a *answers) askOwnLists(ctx context.Context, pods []state.Pod, clients map
 }
 
 // addedByHand finds the voters that were added by hand while there is no linearizable list, perhaps because of them. A
-// member that restarts without a quorum answers nothing, so then those that the status reports still count.
+// member that restarts without a quorum answers nothing, so if no member returns a list, the voters that the status
+// reports still count.
 func addedByHand(c *state.Cluster, ownLists []etcd.Member) []state.UnmanagedMember {
 	if len(ownLists) == 0 {
 		return c.Remembered().UnmanagedVoters
@@ -43,7 +44,8 @@ func addedByHand(c *state.Cluster, ownLists []etcd.Member) []state.UnmanagedMemb
 	}
 	var added []state.UnmanagedMember
 	for _, l := range ownLists {
-		// The operator promotes only members that have started. A list may be outdated, and name one that it removed.
+		// The operator promotes only members that have started. A list may be outdated, and name a member that the operator
+		// removed.
 		ours := l.Started() && slices.ContainsFunc(l.PeerURLs, func(url string) bool {
 			_, isSlot := metadata.ParsePeerURL(c.Object, url)
 			return isSlot

@@ -21,7 +21,7 @@ func forecasts(d time.Duration, share func(time.Duration) float64) []time.Time {
 	for at := time.Duration(0); at <= d; at += 15 * time.Second {
 		c.Now, c.Etcd.FullAt = statetest.Now.Add(at), time.Time{}
 		c.Members[0].Probe.Quota, c.Members[0].Probe.DBSizeInUse = 1e9, int64(share(at)*1e9)
-		o.readFill(c)
+		o.forecastQuotaExhaustion(c)
 		if !c.AlmostFull(c.Members[0]) {
 			continue
 		}
