@@ -9,11 +9,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
-// archiveCacheOptions select what an idle EtcdArchive checks. Its Secrets and its PVC are the user's, and have no label
-// to select them by.
+// archiveCacheOptions configures the cache for the Pods, Secrets and PVCs that the reconcile of an idle EtcdArchive
+// reads. The Secrets and PVCs are the user's and have no label to select them by, so all are cached, stripped to a few
+// fields.
 func archiveCacheOptions() cache.Options {
 	return cache.Options{DefaultTransform: stripUserObject, ByObject: map[client.Object]cache.ByObject{
-		&corev1.Pod{}: {Label: having(jobs.LabelArchive), Transform: cache.TransformStripManagedFields()},
+		&corev1.Pod{}: {Label: hasLabelSelector(jobs.LabelArchive), Transform: cache.TransformStripManagedFields()},
 	}}
 }
 

@@ -18,8 +18,8 @@ import (
 // clusters in the namespace, and the load would grow quadratically.
 const clusterIndex = "cluster"
 
-// indexed returns the kinds that each observation lists by cluster.
-func indexed() []client.Object {
+// indexedKinds returns the kinds that each observation lists by cluster.
+func indexedKinds() []client.Object {
 	return []client.Object{
 		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{},
 		&discoveryv1.EndpointSlice{}, &policyv1.PodDisruptionBudget{},
@@ -27,7 +27,7 @@ func indexed() []client.Object {
 }
 
 func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
-	for _, kind := range indexed() {
+	for _, kind := range indexedKinds() {
 		if err := indexer.IndexField(ctx, kind, clusterIndex, clusterNamed); err != nil {
 			return fmt.Errorf("index %T by cluster: %w", kind, err)
 		}
@@ -40,7 +40,8 @@ func clusterNamed(obj client.Object) []string {
 	return []string{obj.GetLabels()[metadata.LabelCluster]}
 }
 
-// List uses the index when it is asked for the objects of one cluster, or of none. The label selector still applies.
+// List uses the index when it is asked for the objects of one cluster, or for the objects that belong to no cluster.
+// The label selector still applies.
 func (c clusterClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	switch list.(type) {
 	case *corev1.PodList, *corev1.PersistentVolumeClaimList, *corev1.ServiceList, *corev1.ConfigMapList,

@@ -18,7 +18,7 @@ import (
 // The fake client refuses to select by a field that has no index.
 func TestClusterClient_ListsByIndex(t *testing.T) {
 	builder := fake.NewClientBuilder().WithObjects(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "all"}})
-	for _, kind := range indexed() {
+	for _, kind := range indexedKinds() {
 		builder = builder.WithIndex(kind, clusterIndex, clusterNamed)
 	}
 	for _, cluster := range []string{"demo", "other"} {

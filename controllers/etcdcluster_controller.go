@@ -147,12 +147,12 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		case apierrors.IsNotFound(err):
 			return ctrl.Result{}, r.forget(ctx, req)
 		case errors.As(err, &unreadable):
-			return r.leaveAlone(ctx, req, unreadable)
+			return r.skipUnreadable(ctx, req, unreadable)
 		}
 		return ctrl.Result{}, fmt.Errorf("read the EtcdCluster: %w", err)
 	}
 	obj = r.memoryOf(obj).written.newest(obj, r.Observer.Now())
-	r.Metrics.meet(req.NamespacedName, r.Observer.Now())
+	r.Metrics.markFirstSeen(req.NamespacedName, r.Observer.Now())
 	unsettled, err := r.Expect.Unsettled(ctx, req.NamespacedName)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -194,9 +194,10 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 type outcome struct {
 	// done is true when the decision's step was executed.
 	done bool
-	// news are the completed ensures that deserve an event.
+	// news are the completed ensures (routine updates that run before the step) that deserve an event.
 	news []steps.Step
-	// settles is true when the live check rejected something, possibly only for a moment.
+	// settles is true when the check against the live state rejected a step. That may last only a moment, so the next
+	// reconcile comes soon.
 	settles bool
 	// early is true when the observation predates the effects of a new spec, so that it cannot show Ready.
 	early bool
@@ -208,9 +209,10 @@ type outcome struct {
 	err error
 }
 
-// act runs the ensures and then the step. A failed ensure does not block the step, because a step that relies on an
-// ensure is not planned until its effect is observed. The exception is the NetworkPolicy of a new cluster: without it
-// anyone could reach the members, so they are not started.
+// act runs the decision's ensures, which are routine updates such as applying the Services, and then its one step. A
+// failed ensure does not block the step, because a step that relies on an ensure is not planned until its effect is
+// observed. The exception is the NetworkPolicy of a new cluster: without it anyone could reach the members, so they are
+// not started.
 func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d plan.Decision) outcome {
 	var o outcome
 	open := false
@@ -219,7 +221,7 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 		r.Executor.Reconciler(c).KeepExposed(c.Remembered().ExposedServices)
 	}
 	for _, s := range d.Ensures {
-		share, cancel := shareOf(ctx)
+		share, cancel := withEnsureTimeout(ctx)
 		done := r.do(share, c, s, &o)
 		cancel()
 		if done && newsworthy(c, s) {
@@ -241,7 +243,8 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 // maxEarly is how many reconciles in a row may keep a new spec from being reported as Ready.
 const maxEarly = 10
 
-// seesEditFirst reports whether the spec has no status yet, and this reconcile has only begun to apply it.
+// seesEditFirst reports whether the status does not reflect the edited spec yet, and this reconcile has only begun to
+// apply the edit. The cluster must then not be reported as Ready.
 func (r *EtcdClusterReconciler) seesEditFirst(c *state.Cluster, o outcome) bool {
 	mem := r.memoryOf(c.Object)
 	if ptr.Deref(c.Object.Status.ObservedGeneration, 0) == c.Object.Generation {
@@ -252,9 +255,10 @@ func (r *EtcdClusterReconciler) seesEditFirst(c *state.Cluster, o outcome) bool 
 	return mem.early <= maxEarly && (o.later > 0 || r.Expect.Pending(client.ObjectKeyFromObject(c.Object)))
 }
 
-// shareOf gives an ensure half of the remaining time, excluding the time reserved for the step. So an ensure that waits
-// for a hanging webhook does not block the others or the step.
-func shareOf(ctx context.Context) (context.Context, context.CancelFunc) {
+// withEnsureTimeout returns the context for one ensure (a routine update before the step), with half of the remaining
+// time, excluding the time reserved for the step. So an ensure that waits for a hanging webhook does not block the
+// others or the step.
+func withEnsureTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	deadline, limited := ctx.Deadline()
 	if !limited {
 		return context.WithCancel(ctx)
@@ -294,8 +298,8 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s step
 
 // next returns the delay until the next reconcile if no event arrives.
 func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcome) time.Duration {
-	settling := o.settles || d.AwaitsEtcd || settles(c)
-	after := r.memoryOf(c.Object).polls.after(c.Now, r.Observer.Now(), settling, o.done || starting(c))
+	settling := o.settles || d.AwaitsEtcd || isSettling(c)
+	after := r.memoryOf(c.Object).polls.after(c.Now, r.Observer.Now(), settling, o.done || memberJustStarted(c))
 	if !settling && len(d.Problems.Blockers()) == 0 && c.AllVotersHealthy() {
 		after = max(after, restingPoll(r.Metrics.clusters()))
 	}

@@ -12,11 +12,12 @@ type clusterMemory struct {
 	written    written
 	polls      polls
 	unreported unreported
-	// early counts the reconciles since the spec was edited, until it has a status.
+	// early counts the reconciles since the spec was edited, until status.observedGeneration has caught up.
 	early int
 }
 
-// memoryOf must only be called by the cluster's reconcile.
+// memoryOf returns the cluster's in-memory state, and creates it if needed. It must only be called by the cluster's
+// reconcile.
 func (r *EtcdClusterReconciler) memoryOf(obj *v1alpha1.EtcdCluster) *clusterMemory {
 	key := client.ObjectKeyFromObject(obj).String()
 	mem := r.clusters.Of(key)

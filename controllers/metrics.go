@@ -65,8 +65,8 @@ func (m *Metrics) observe(c *state.Cluster, report status.Report) {
 	m.measured.Keep(client.ObjectKeyFromObject(c.Object).String(), measure(c, report))
 }
 
-// meet records when a cluster was first seen, so that an alert fires if it is never reconciled successfully.
-func (m *Metrics) meet(cluster client.ObjectKey, now time.Time) {
+// markFirstSeen records when a cluster was first seen, so that an alert fires if it is never reconciled successfully.
+func (m *Metrics) markFirstSeen(cluster client.ObjectKey, now time.Time) {
 	if m.reported.Of(cluster.String()).IsZero() {
 		m.reported.Keep(cluster.String(), now)
 	}
@@ -85,8 +85,8 @@ func (m *Metrics) forget(cluster client.ObjectKey) {
 	m.reported.Forget(cluster.String())
 }
 
-// leftAlone replaces the values of a cluster whose spec cannot be read, because they may be outdated.
-func (m *Metrics) leftAlone(cluster client.ObjectKey) {
+// markUnreadable replaces the values of a cluster whose spec cannot be read, because they may be outdated.
+func (m *Metrics) markUnreadable(cluster client.ObjectKey) {
 	m.forget(cluster)
 	all := measures{}
 	all.set(clusterCondition, 1, v1alpha1.ConditionActionRequired, "True")

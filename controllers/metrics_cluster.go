@@ -111,17 +111,17 @@ func (m measures) collect(cluster string, out chan<- prometheus.Metric) {
 func measure(c *state.Cluster, report status.Report) measures {
 	v := quorum.Project(health.QuorumMembers(c), quorum.Change{})
 	m := measures{}
-	m.set(clusterAvailable, number(c.Etcd.Serving))
+	m.set(clusterAvailable, boolValue(c.Etcd.Serving))
 	m.set(clusterVoters, float64(v.Voters))
 	m.set(clusterHealthy, float64(v.Healthy))
 	m.set(clusterRequired, float64(v.Required))
 	m.set(clusterWanted, float64(c.Replicas()))
-	m.set(clusterPaused, number(ptr.Deref(c.Object.Spec.Paused, false)))
-	m.set(clusterAsleep, number(status.Hibernates(c)))
+	m.set(clusterPaused, boolValue(ptr.Deref(c.Object.Spec.Paused, false)))
+	m.set(clusterAsleep, boolValue(status.Hibernates(c)))
 	m.set(clusterInfo, 1,
 		ptr.Deref(report.Status.Version, ""), ptr.Deref(report.Status.ClusterID, ""), string(metadata.TLSMode(c.Object)))
-	m.set(clusterMajority, number(c.CrowdedNode() != ""), "node")
-	m.set(clusterMajority, number(c.CrowdedZone() != ""), "zone")
+	m.set(clusterMajority, boolValue(c.CrowdedNode() != ""), "node")
+	m.set(clusterMajority, boolValue(c.CrowdedZone() != ""), "zone")
 	m.setBlocked(report.Problems.Blockers(), report.Status.Waits)
 	for _, cond := range report.Status.Conditions {
 		m.set(clusterCondition, 1, cond.Type, string(cond.Status))
@@ -157,15 +157,15 @@ func (m measures) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
 }
 
 func (m measures) setMember(member state.Member, leader string) {
-	m.set(memberHealthy, number(member.Health == state.Healthy), member.Name)
-	m.set(memberLeader, number(member.Name == leader), member.Name)
+	m.set(memberHealthy, boolValue(member.Health == state.Healthy), member.Name)
+	m.set(memberLeader, boolValue(member.Name == leader), member.Name)
 	if member.Slow() {
 		m.set(memberSlow, 1, member.Name, string(member.Slowness.Cause))
 	}
 	if member.Avoided {
 		m.set(memberAvoided, 1, member.Name)
 	}
-	m.set(memberOOMKilled, number(member.OOMKill != nil), member.Name)
+	m.set(memberOOMKilled, boolValue(member.OOMKill != nil), member.Name)
 	if quota := member.Quota(); quota > 0 {
 		m.set(memberQuota, float64(quota), member.Name)
 	}
@@ -179,7 +179,7 @@ func (m measures) setMember(member state.Member, leader string) {
 	}
 }
 
-func number(b bool) float64 {
+func boolValue(b bool) float64 {
 	if b {
 		return 1
 	}

@@ -89,7 +89,7 @@ func TestStatus_MajorityOnOneNode(t *testing.T) {
 		s := report.Status
 		metric := measure(c, report)[series{of: clusterMajority, labels: [4]string{"node"}}]
 		node, ready := ptr.Deref(s.Quorum.MajorityNode, ""), meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady)
-		if node != test.node || metric != number(test.node != "") || ready != test.ready {
+		if node != test.node || metric != boolValue(test.node != "") || ready != test.ready {
 			t.Errorf("%s: majorityNode %q, metric %v, Ready %t; want %q and Ready %t", name, node, metric, ready, test.node, test.ready)
 		}
 	}

@@ -142,8 +142,8 @@ func TestMetrics_ObservedTimestamp(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	m, met := NewMetrics(registry), time.Unix(1000, 0)
 	beat := func() float64 { return gathered(t, registry, "quorate_cluster_observed_timestamp_seconds")[""] }
-	m.meet(demo, met)
-	m.meet(demo, met.Add(time.Hour))
+	m.markFirstSeen(demo, met)
+	m.markFirstSeen(demo, met.Add(time.Hour))
 	if got := beat(); got != 1000 {
 		t.Errorf("a cluster that was never observed has the timestamp %v, want the time it was first seen", got)
 	}

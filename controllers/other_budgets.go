@@ -19,8 +19,8 @@ import (
 // ofOthers selects the objects that belong to no EtcdCluster.
 var ofOthers, _ = labels.Parse("!" + metadata.LabelCluster)
 
-// otherBudgets names a second PodDisruptionBudget that selects a member. Kubernetes evicts no such Pod. It is only a
-// note, so it is left out while the cache cannot be read.
+// otherBudgets returns a note if a second PodDisruptionBudget selects a member's Pod, because Kubernetes never evicts a
+// Pod with two budgets. The note is only informational, so it is left out while the cache cannot be read.
 func otherBudgets(ctx context.Context, cached client.Reader, c *state.Cluster) reasons.Problems {
 	var budgets policyv1.PodDisruptionBudgetList
 	var pods corev1.PodList

@@ -12,9 +12,10 @@ import (
 // server may have been restored to an earlier state.
 const cacheLag = 10 * time.Second
 
-// written keeps the EtcdCluster as the API server returned it from the last status write, until the cache catches up.
-// A status is written only if it changed, so comparing with a stale cache would skip a status that changes back. The
-// operator waits for its other writes to reach the cache (act.Expectations); here it already has the object.
+// written keeps the EtcdCluster as the API server returned it from the last status write, until the cache catches up. A
+// status is written only if it changed, so comparing with a stale cache would skip a status that changes back. For its
+// other writes, the operator waits until the cache shows them (act.Expectations). A status write returns the whole
+// object, so no wait is needed.
 type written struct {
 	obj *v1alpha1.EtcdCluster
 	at  time.Time

@@ -21,18 +21,19 @@ type ownerClient struct{ client.Client }
 
 // Create implements client.Client.
 func (c ownerClient) Create(ctx context.Context, obj client.Object, opts ...client.CreateOption) error {
-	return withoutWaiting(obj, func() error { return c.Client.Create(ctx, obj, opts...) })
+	return retryWithoutBlockOwnerDeletion(obj, func() error { return c.Client.Create(ctx, obj, opts...) })
 }
 
 // Patch implements client.Client.
 func (c ownerClient) Patch(
 	ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption,
 ) error {
-	return withoutWaiting(obj, func() error { return c.Client.Patch(ctx, obj, patch, opts...) })
+	return retryWithoutBlockOwnerDeletion(obj, func() error { return c.Client.Patch(ctx, obj, patch, opts...) })
 }
 
-// withoutWaiting retries the write without blockOwnerDeletion if the API server does not know the owner's kind yet.
-func withoutWaiting(obj any, write func() error) error {
+// retryWithoutBlockOwnerDeletion retries the write without blockOwnerDeletion if the API server does not know the
+// owner's kind yet.
+func retryWithoutBlockOwnerDeletion(obj any, write func() error) error {
 	err := write()
 	owned, is := obj.(interface {
 		GetOwnerReferences() []metav1.OwnerReference

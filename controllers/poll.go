@@ -14,7 +14,7 @@ const (
 	poll = 10 * time.Second
 	// busyPoll is the interval while clients write, if there are few clusters. No event shows that a member is slow.
 	busyPoll = 3 * time.Second
-	// busyShare is what each cluster adds to that interval.
+	// busyShare is multiplied by the number of clusters. The product replaces busyPoll if it is longer.
 	busyShare = 120 * time.Millisecond
 	// restingShare is what each cluster beyond fewClusters adds to the interval of idle clusters, which limits the total
 	// to between 8 and 14 reconciles per second. The interval never exceeds restingLimit.
@@ -25,7 +25,7 @@ const (
 	// immediately that a member has died. But with hundreds of clusters the connections would use most of the memory,
 	// and the kubelet reports a dead member too.
 	connectedTime = 2 * poll
-	// settlingPoll is the shortest interval between reconciles while etcd has not settled.
+	// settlingPoll is the shortest interval between reconciles while etcd is running but not healthy yet (see isSettling).
 	settlingPoll = 500 * time.Millisecond
 )
 
@@ -35,13 +35,14 @@ func restingPoll(clusters int) time.Duration {
 	return least + rand.N(least)
 }
 
-// polls schedules the reconciles that no event triggers. It remembers since when etcd has been unsettled.
+// polls schedules the reconciles that no event triggers. It remembers since when etcd has been settling: running, but
+// not healthy yet.
 type polls struct{ since time.Time }
 
-// after returns the time until the next reconcile. While etcd settles, that is a quarter of the time since it became
-// unsettled, so a member that recovers is noticed soon, and a dead member is probed less and less often. It is never
-// shorter than this reconcile took, so that slow members leave time for other clusters. The backoff resets after a
-// step, or when a member starts.
+// after returns the time until the next reconcile. While etcd is running but not healthy yet (settles), that is a
+// quarter of the time that it has been so, so a member that recovers is noticed soon, and a dead member is probed less
+// and less often. It is never shorter than this reconcile took, so that slow members leave time for other clusters. The
+// argument news resets this backoff, after a step, or when a member starts.
 func (p *polls) after(began, now time.Time, settles, news bool) time.Duration {
 	usual := poll + rand.N(poll)
 	if !settles {
@@ -54,16 +55,16 @@ func (p *polls) after(began, now time.Time, settles, news bool) time.Duration {
 	return min(usual, max(settlingPoll, now.Sub(began), now.Sub(p.since)/4))
 }
 
-// starting reports whether a member has just started, with or without the operator.
-func starting(c *state.Cluster) bool {
+// memberJustStarted reports whether a member has just started, with or without the operator.
+func memberJustStarted(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Pods(), func(p state.Pod) bool {
 		return p.Running && p.RunningFor >= 0 && p.RunningFor < poll // a node's clock may be ahead
 	})
 }
 
-// settles reports whether etcd is running and connected, but not healthy yet. No event announces that a leader was
+// isSettling reports whether etcd is running and connected, but not healthy yet. No event announces that a leader was
 // elected, or that a member follows it, has caught up or responds in time again.
-func settles(c *state.Cluster) bool {
+func isSettling(c *state.Cluster) bool {
 	answers := false
 	for _, m := range c.Members {
 		if m.Pod == nil || !m.Pod.Running || m.Pod.Terminating {

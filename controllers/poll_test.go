@@ -30,7 +30,7 @@ func TestSettles(t *testing.T) {
 			probe(state.Probe{Err: "cannot be connected to"}), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := settles(tt.cluster.Build()); got != tt.want {
+			if got := isSettling(tt.cluster.Build()); got != tt.want {
 				t.Errorf("settles: %v, want %v", got, tt.want)
 			}
 		})
@@ -52,7 +52,7 @@ func TestStarting_RecentlyStartedMember(t *testing.T) {
 			}
 			c.Members[1].Pod.RunningFor = tt.running
 		}).Build()
-		if got := starting(c); got != tt.want {
+		if got := memberJustStarted(c); got != tt.want {
 			t.Errorf("%s: %v, want %v", name, got, tt.want)
 		}
 	}
@@ -103,7 +103,7 @@ func TestReconcile_KeepsConnectionsUnlessManyClusters(t *testing.T) {
 		t.Error("the connections of the only cluster are closed between reconciles")
 	}
 	for n := range 1000 {
-		r.reconciler.Metrics.meet(client.ObjectKey{Namespace: "default", Name: fmt.Sprint(n)}, time.Now())
+		r.reconciler.Metrics.markFirstSeen(client.ObjectKey{Namespace: "default", Name: fmt.Sprint(n)}, time.Now())
 	}
 	next, err := r.reconcile(1)
 	if err != nil || r.connected {

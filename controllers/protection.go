@@ -19,12 +19,13 @@ import (
 const (
 	// protectionPoll is how long the result of a check of the admission policy is used, for all clusters.
 	protectionPoll = 30 * time.Second
-	// protectionTimeout bounds that check.
+	// protectionTimeout bounds one check of the admission policy.
 	protectionTimeout = 5 * time.Second
 )
 
-// protection remembers whether the admission policy in config/crd/policy is installed. It is polled only while a
-// cluster asks for it. A watch would keep an operator without that permission from starting.
+// protection remembers whether the admission policy that enforces spec.deletionProtection (config/crd/policy) is
+// installed. The policy is polled only while a cluster sets that field. A watch would keep an operator without that
+// permission from starting.
 type protection struct {
 	mu      sync.Mutex
 	checked time.Time
@@ -56,7 +57,8 @@ func (p *protection) problems(ctx context.Context, live client.Reader, c *state.
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,verbs=list
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicies,verbs=get
 
-// protectionEnforced reports whether the policy exists, with a binding that denies requests.
+// protectionEnforced reports whether the admission policy for deletion protection exists, with a binding that denies
+// requests.
 func protectionEnforced(ctx context.Context, live client.Reader) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, protectionTimeout)
 	defer cancel()

@@ -18,7 +18,7 @@ const maxRecent = 20
 // unreported buffers completed steps until the status is written anyway, so that status.recent causes no extra writes.
 type unreported struct {
 	list []v1alpha1.Happening
-	// since is when the first of them was done.
+	// since is when the oldest step in list was completed.
 	since time.Time
 }
 
@@ -29,12 +29,12 @@ func (u *unreported) add(done []v1alpha1.Happening, now time.Time) {
 	if len(u.list) == 0 {
 		u.since = now
 	}
-	u.list = remember(done, u.list)
+	u.list = prependRecent(done, u.list)
 }
 
-// remember prepends new entries to the history. Only the newest copy of a repeated entry is kept, so that a flapping
-// member does not push out everything else.
-func remember(news, past []v1alpha1.Happening) []v1alpha1.Happening {
+// prependRecent prepends new entries to those of status.recent, up to maxRecent. Only the newest copy of a repeated
+// entry is kept, so that a flapping member does not push out everything else.
+func prependRecent(news, past []v1alpha1.Happening) []v1alpha1.Happening {
 	if len(news) == 0 {
 		return past
 	}
@@ -49,7 +49,7 @@ func remember(news, past []v1alpha1.Happening) []v1alpha1.Happening {
 	return list[:min(len(list), maxRecent)]
 }
 
-// stepsDone returns the history entries for the steps of one reconcile, newest first, worded like their events.
+// stepsDone returns the status.recent entries for the steps of one reconcile, newest first, worded like their events.
 func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	if o.done {
@@ -61,13 +61,14 @@ func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	return list
 }
 
-// changes returns the history entries for the conditions whose change causes an event, worded like that event.
-func (r *EtcdClusterReconciler) changes(
+// conditionHistory returns the status.recent entries for the conditions whose change causes an event, worded like that
+// event.
+func (r *EtcdClusterReconciler) conditionHistory(
 	before *v1alpha1.EtcdClusterStatus, conditions []metav1.Condition, waits []v1alpha1.Wait, now time.Time,
 ) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	for _, is := range conditions {
-		if transition(meta.FindStatusCondition(before.Conditions, is.Type), is) != "" {
+		if transitionEventType(meta.FindStatusCondition(before.Conditions, is.Type), is) != "" {
 			list = append(list, happening(now, is.Reason, r.transitionNote(is, waits)))
 		}
 	}

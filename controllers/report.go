@@ -24,7 +24,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// reportInTime reports even after the reconcile has timed out, because users need to know what took so long.
+// reportInTime calls report, with extra time if the reconcile has timed out, because users need to know what took so
+// long.
 func (r *EtcdClusterReconciler) reportInTime(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		late, cancel := context.WithTimeout(context.WithoutCancel(ctx), reportTimeout)
@@ -43,7 +44,7 @@ const statusLag = time.Second
 func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	obj := c.Object.DeepCopy()
 	before := obj.Status.DeepCopy()
-	report := status.Of(c, d, slices.Concat(o.problems, r.surroundings(ctx, c)))
+	report := status.Of(c, d, slices.Concat(o.problems, r.externalProblems(ctx, c)))
 	obj.Status = report.Status
 	if !c.Etcd.CutShort {
 		r.Metrics.observe(c, report)
@@ -92,8 +93,9 @@ func (r *EtcdClusterReconciler) reportReplacedCertificate(obj *v1alpha1.EtcdClus
 	}
 }
 
-// surroundings are the problems that come from other people's objects, which no rule acts on.
-func (r *EtcdClusterReconciler) surroundings(ctx context.Context, c *state.Cluster) reasons.Problems {
+// externalProblems returns the problems that objects and policies of others cause, such as a second PodDisruptionBudget
+// or a rejected annotation. They appear in the status, but the plan does not act on them.
+func (r *EtcdClusterReconciler) externalProblems(ctx context.Context, c *state.Cluster) reasons.Problems {
 	found := slices.Concat(otherBudgets(ctx, r.Client, c), r.Executor.Reconciler(c).Notices(),
 		r.Executor.RefusedAnnotations(c))
 	if why := r.Executor.WhyNoPeerAddresses(c); why != "" {
@@ -145,8 +147,8 @@ func (r *EtcdClusterReconciler) writeStatus(
 		return nil
 	}
 	mem, now := r.memoryOf(obj), r.Observer.Now()
-	past := remember(r.changes(before, obj.Status.Conditions, obj.Status.Waits, now), before.Recent)
-	obj.Status.Recent = remember(mem.unreported.list, past)
+	past := prependRecent(r.conditionHistory(before, obj.Status.Conditions, obj.Status.Waits, now), before.Recent)
+	obj.Status.Recent = prependRecent(mem.unreported.list, past)
 	if err := r.Client.Status().Update(ctx, obj); err != nil {
 		return fmt.Errorf("write the status: %w", err)
 	}
@@ -154,7 +156,8 @@ func (r *EtcdClusterReconciler) writeStatus(
 	return nil
 }
 
-// newsworthy reports whether an ensure deserves an event. Issuing the first certificates of a cluster does not.
+// newsworthy reports whether a completed ensure (a routine update that runs before the step) deserves an event. Issuing
+// the first certificates of a cluster does not.
 func newsworthy(c *state.Cluster, s steps.Step) bool {
 	switch s := s.(type) {
 	case steps.ResizeVolumes:
@@ -185,7 +188,7 @@ func newsNote(s steps.Step) string { return state.Truncate(steps.Done(s), status
 func (r *EtcdClusterReconciler) reportTransition(
 	ctx context.Context, obj *v1alpha1.EtcdCluster, was *metav1.Condition, is metav1.Condition,
 ) {
-	kind := transition(was, is)
+	kind := transitionEventType(was, is)
 	if kind == "" {
 		return
 	}
@@ -194,9 +197,9 @@ func (r *EtcdClusterReconciler) reportTransition(
 	r.Events.Eventf(obj, nil, kind, is.Reason, "Observe"+is.Type, "%s", r.transitionNote(is, obj.Status.Waits))
 }
 
-// transition returns the event type for a condition that changed its status or reason; empty for no event. Progressing
-// gets none: steps have their own events, and ActionRequired reports when an administrator must act.
-func transition(was *metav1.Condition, is metav1.Condition) string {
+// transitionEventType returns the event type for a condition that changed its status or reason; empty for no event.
+// Progressing gets none: steps have their own events, and ActionRequired reports when an administrator must act.
+func transitionEventType(was *metav1.Condition, is metav1.Condition) string {
 	if was != nil && was.Status == is.Status && was.Reason == is.Reason {
 		return ""
 	}

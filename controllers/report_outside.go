@@ -15,8 +15,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// outsideChanges returns warnings about damage that the operator has just started to repair. The repair may be over
-// before a condition shows it, but an administrator still needs to find out who caused it.
+// outsideChanges returns warnings about changes by someone else, a damaged CA Secret or a removed member, that the
+// operator has just started to repair. The repair may be over before a condition shows it, but an administrator still
+// needs to find out who caused it.
 func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	for _, s := range o.news {

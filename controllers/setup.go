@@ -53,10 +53,11 @@ const (
 	// etcd calls: the observation, and the live check before an irreversible step. Writes that wait for a webhook (up
 	// to 30 s each) may not fit. A request that starts a member is awaited even after the timeout.
 	reconcileTimeout = 45 * time.Second
-	// stepTime is the part of the timeout that is reserved for the step, such as starting a voter. Ensures cannot use
-	// it.
+	// stepTime is the part of the timeout that is reserved for the step, such as starting a voter. The ensures, the
+	// routine updates that run before the step, cannot use that time.
 	stepTime = 20 * time.Second
-	// ensureTime is the minimum time for each ensure. It is plenty unless a webhook hangs.
+	// ensureTime is the minimum timeout for each ensure (a routine update, such as applying the Services). It is plenty
+	// unless a webhook hangs.
 	ensureTime = time.Second
 	// reportTimeout is the additional time for writing the status.
 	reportTimeout = 10 * time.Second
@@ -100,7 +101,7 @@ func CacheOptions(namespaces []string) cache.Options {
 		Transform: cache.TransformStripManagedFields(),
 	}
 	kept := cache.ByObject{Label: ownObjects(), Transform: owned.TrimManagedFields}
-	ofArchives := cache.ByObject{Label: having(jobs.LabelArchive), Transform: kept.Transform}
+	ofArchives := cache.ByObject{Label: hasLabelSelector(jobs.LabelArchive), Transform: kept.Transform}
 	// Kubernetes copies the cluster's label to the slices of all its Services, so that would select thousands.
 	ownSlices := cache.ByObject{
 		Label: labels.Set{discoveryv1.LabelManagedBy: network.SliceManager}.AsSelector(), Transform: kept.Transform,
@@ -116,10 +117,11 @@ func CacheOptions(namespaces []string) cache.Options {
 	return wiring.InNamespaces(opts, namespaces)
 }
 
-// ownObjects uses the same label as the lists of a cluster's objects, so that the cache and the API server agree.
-func ownObjects() labels.Selector { return having(metadata.LabelCluster) }
+// ownObjects selects the objects that belong to any EtcdCluster. It uses the same label as the lists of a cluster's
+// objects, so that the cache and the API server agree.
+func ownObjects() labels.Selector { return hasLabelSelector(metadata.LabelCluster) }
 
-func having(label string) labels.Selector {
+func hasLabelSelector(label string) labels.Selector {
 	exists, err := labels.NewRequirement(label, selection.Exists, nil)
 	if err != nil {
 		panic(err) // the label's name is a constant
@@ -172,7 +174,7 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 		For(storedCluster(), builder.WithPredicates(specOrRequestChanged())).
 		WithOptions(options).
 		WatchesRawSource(source.Channel(changes.out, &handler.EnqueueRequestForObject{}))
-	b = b.Watches(&corev1.Pod{}, podEvents(), builder.WithPredicates(notedBy(r.Observer), untilGone())).
+	b = b.Watches(&corev1.Pod{}, podEvents(), builder.WithPredicates(notifyObserver(r.Observer), skipLastPodUpdate())).
 		Watches(&policyv1.PodDisruptionBudget{}, byLabel, builder.WithPredicates(pdbChanged())).
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel, builder.WithPredicates(pvcChanged()))
 	for _, obj := range []client.Object{

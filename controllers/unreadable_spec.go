@@ -21,9 +21,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// leaveAlone changes nothing in a cluster whose spec cannot be decoded, and reports that. It drops the in-memory state,
-// as an operator restart would, because that state would be stale by the time the spec is corrected.
-func (r *EtcdClusterReconciler) leaveAlone(
+// skipUnreadable handles a cluster whose spec cannot be decoded: it reports the error in the status, and changes
+// nothing else. It drops the in-memory state, as an operator restart would, because that state would be stale by the
+// time the spec is corrected.
+func (r *EtcdClusterReconciler) skipUnreadable(
 	ctx context.Context, req ctrl.Request, unreadable *unreadableError,
 ) (ctrl.Result, error) {
 	log.FromContext(ctx).Info("Skipping the cluster until its spec is corrected", "cause", unreadable.err.Error())
@@ -32,7 +33,7 @@ func (r *EtcdClusterReconciler) leaveAlone(
 		return ctrl.Result{RequeueAfter: r.Conflicts.When(req)}, nil
 	}
 	err = errors.Join(client.IgnoreNotFound(err), r.forget(ctx, req))
-	r.Metrics.leftAlone(req.NamespacedName)
+	r.Metrics.markUnreadable(req.NamespacedName)
 	return ctrl.Result{}, err
 }
 
@@ -57,8 +58,8 @@ func (r *EtcdClusterReconciler) reportUnreadable(ctx context.Context, unreadable
 	}
 	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionActionRequired)
 	is := *meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionActionRequired)
-	changes := r.changes(before, []metav1.Condition{is}, obj.Status.Waits, r.Observer.Now())
-	obj.Status.Recent = remember(changes, before.Recent)
+	changes := r.conditionHistory(before, []metav1.Condition{is}, obj.Status.Waits, r.Observer.Now())
+	obj.Status.Recent = prependRecent(changes, before.Recent)
 	stored := unreadable.stored.DeepCopy()
 	if stored.Object["status"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(&obj.Status); err != nil {
 		return fmt.Errorf("encode the status: %w", err)
@@ -70,7 +71,8 @@ func (r *EtcdClusterReconciler) reportUnreadable(ctx context.Context, unreadable
 	return nil
 }
 
-// withoutSpec returns the cluster with only its status, which may date from when the spec was still valid.
+// withoutSpec decodes the EtcdCluster with an empty spec, for its metadata and status. The status may date from when
+// the spec was still valid.
 func withoutSpec(stored *unstructured.Unstructured) (*v1alpha1.EtcdCluster, error) {
 	rest := stored.DeepCopy()
 	rest.Object["spec"] = map[string]any{}

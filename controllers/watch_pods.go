@@ -36,9 +36,9 @@ func podEvents() handler.EventHandler {
 	}
 }
 
-// untilGone filters out the last update before a Pod disappears. A reconcile at that moment would still find the Pod,
-// which would delay its replacement by one observation.
-func untilGone() predicate.Predicate {
+// skipLastPodUpdate filters out the last update before a Pod disappears. A reconcile at that moment would still find
+// the Pod, which would delay its replacement by one observation.
+func skipLastPodUpdate() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		pod, ok := e.ObjectNew.(*corev1.Pod)
 		return !ok || pod.DeletionTimestamp == nil || ptr.Deref(pod.DeletionGracePeriodSeconds, 1) > 0 ||
@@ -46,8 +46,9 @@ func untilGone() predicate.Predicate {
 	}}
 }
 
-// notedBy shows every event to the observer before it is queued, and filters out none.
-func notedBy(o *observe.Observer) predicate.Predicate {
+// notifyObserver returns a predicate that passes each Pod event to the observer before the event is queued. It filters
+// out nothing.
+func notifyObserver(o *observe.Observer) predicate.Predicate {
 	return predicate.NewPredicateFuncs(func(obj client.Object) bool {
 		if pod, ok := obj.(*corev1.Pod); ok {
 			o.NotePod(pod)

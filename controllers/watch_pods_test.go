@@ -33,7 +33,7 @@ func TestUntilGone_IgnoresPodAboutToDisappear(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			update := event.UpdateEvent{ObjectOld: &corev1.Pod{}, ObjectNew: &corev1.Pod{ObjectMeta: row.pod}}
-			if got := untilGone().Update(update); got != row.want {
+			if got := skipLastPodUpdate().Update(update); got != row.want {
 				t.Errorf("triggers a reconcile: %t, want %t", got, row.want)
 			}
 		})

@@ -29,9 +29,9 @@ import (
 const (
 	// poll is how often a single request checks whether etcd's users were changed. No watch reports that.
 	poll = time.Minute
-	// retry is when to try again what failed.
+	// retry is the delay before a failed reconcile is tried again.
 	retry = 2 * time.Second
-	// next is when the cache shows what was just written.
+	// next is a delay after which the cache normally shows what was just written.
 	next = 100 * time.Millisecond
 )
 
@@ -77,7 +77,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	e, again := r.Ledger.entry(o.cluster), time.Duration(0)
 	if o.managed() {
-		if o.held() != "" {
+		if o.whyCannotChange() != "" {
 			return r.hold(ctx, o, e), nil
 		}
 		again = poll
@@ -109,11 +109,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: again}, nil
 }
 
-// hold reports why etcd's users cannot be changed now. The end of that is an event. A paused cluster is Ready unless
-// the pause holds a change back, so its users are read if the ledger cannot tell.
+// hold reports why etcd's users cannot be changed now. An event triggers the next reconcile when they can. A paused
+// cluster is Ready unless the pause holds a change back, so its users are read from etcd if the ledger does not show
+// that they match the spec.
 func (r *Reconciler) hold(ctx context.Context, o observation, e entry) (result ctrl.Result) {
-	e.held, e.Failure = o.held(), ""
-	if o.unreachable() == "" && !e.matches(o.cluster) {
+	e.held, e.Failure = o.whyCannotChange(), ""
+	if o.whyUnreachable() == "" && !e.matches(o.cluster) {
 		switch unchanged, err := r.needsNoChange(ctx, o); {
 		case err != nil:
 			log.FromContext(ctx).Info("Cannot read the etcd users; retrying", "cause", err.Error())
@@ -136,7 +137,7 @@ func (r *Reconciler) needsNoChange(ctx context.Context, o observation) (bool, er
 	return len(decide(o).changes) == 0, nil
 }
 
-// settle decides, and carries the decision out.
+// settle reads etcd's users, decides what to change, and writes the Secret NAME-root-user and then the changes to etcd.
 func (r *Reconciler) settle(ctx context.Context, o *observation) (decision, error) {
 	if !o.managed() {
 		d := decide(*o)
@@ -176,7 +177,7 @@ func (r *Reconciler) confirm(ctx context.Context, o observation, d decision) err
 		return err
 	}
 	live.store = o.store
-	if live.held() != "" || !slices.Contains(decide(live).changes, off) {
+	if live.whyCannotChange() != "" || !slices.Contains(decide(live).changes, off) {
 		return errChanged
 	}
 	return nil
@@ -210,7 +211,8 @@ func (r *Reconciler) writeRecord(ctx context.Context, o observation, record *job
 	return nil
 }
 
-// report writes the ledger, and wakes those for whom something has changed.
+// report stores the result in the ledger, and triggers a reconcile of the cluster and of each EtcdUser whose entry has
+// changed.
 func (r *Reconciler) report(ctx context.Context, o observation, e entry) {
 	key, before := client.ObjectKeyFromObject(o.cluster).String(), r.Ledger.entry(o.cluster)
 	o.store = cmp.Or(o.store, r.stores.Of(key))

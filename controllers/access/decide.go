@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
-// decision is what to do, in this order: write the record, then change etcd.
+// decision is what to do, in this order: write the Secret NAME-root-user (record), then change etcd.
 type decision struct {
 	// record is nil while the cluster needs no Secret NAME-root-user.
 	record  *jobs.RootUser
@@ -20,7 +20,7 @@ type decision struct {
 	// enabled is the state of authentication after the changes.
 	enabled bool
 	problem reasons.Problem
-	// more reports whether another decision has to follow before users get their answer.
+	// more reports whether another decision has to follow before the EtcdUsers get their grants.
 	more bool
 }
 
@@ -33,18 +33,19 @@ func decide(o observation) decision {
 	d := decision{record: &record, enabled: o.store.Enabled}
 	exposed := o.accepts(record.TenantCAs)
 	if permissions.WantsAuthentication(o.cluster) {
-		d.problem = o.againstOn()
+		d.problem = o.obstacleToEnabling()
 		if d.problem.Message != "" && !d.enabled && !exposed {
 			return d
 		}
 	} else {
-		d.problem = o.againstOff(users, record)
+		d.problem = o.obstacleToDisabling(users, record)
 		if d.problem.Message == "" {
 			return o.switchOff(record)
 		}
 	}
 	if !d.enabled {
-		// Tenants without a certificate wait, so that they cannot delay the switch.
+		// Users with limited permissions that have no certificate yet are created later, so that they cannot delay enabling
+		// authentication.
 		// Invariant: every user that has a certificate exists before authentication is enabled.
 		waits := o.newcomers(record)
 		users = slices.DeleteFunc(users, func(u permissions.User) bool { return !u.All && waits[u.Name] })
@@ -58,10 +59,10 @@ func decide(o observation) decision {
 	return d
 }
 
-// unmanaged leaves etcd unchanged, and records who has full access. Users get their passwords in advance, so that they
-// have them when needed.
+// unmanaged decides for a cluster whose etcd users the operator does not manage. It leaves etcd unchanged, and records
+// who has full access. Users get their passwords in advance, so that they have them when needed.
 func (o observation) unmanaged() decision {
-	if record := o.tracked(); o.secret != nil || len(record.FullAccess) > 0 {
+	if record := o.recordWithFullAccess(); o.secret != nil || len(record.FullAccess) > 0 {
 		return decision{record: &record}
 	}
 	return decision{}
@@ -131,8 +132,9 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 	return grants
 }
 
-// renewals are the grants of a cluster without authentication whose record cannot be written: running applications
-// keep getting certificates. A password needs the stored seed, and a new password must be recorded first.
+// renewals are the grants of a cluster without authentication whose Secret NAME-root-user cannot be written, so that
+// running applications keep getting certificates. A password needs the stored seed, and a new password must be recorded
+// first.
 func (o observation) renewals(d decision) map[types.NamespacedName]Grant {
 	o.users = slices.DeleteFunc(slices.Clone(o.users), func(u v1alpha1.EtcdUser) bool {
 		return u.Status.Issuer == nil || (u.Spec.Password != nil && (o.secret == nil || !o.passwordRecorded(&u)))

@@ -26,11 +26,13 @@ type Grant struct {
 	Taken bool
 	// Kept reports whether the user gets only a part of what it requests. Its Secrets are still written.
 	Kept bool
-	// UserName is the etcd user that has the password, or that is taken. Password is empty if the user wants none.
+	// UserName is the etcd user that has the password or, if Taken is set, the user that the operator did not create.
+	// Password is empty if the user wants none.
 	UserName, Password string
 	// PreviousExpires is when the previous password stops working; zero unless an overlap is running.
 	PreviousExpires time.Time
-	// Signer is the only CA that may sign for a user with limited permissions, because it is recorded as a tenant CA.
+	// Signer is the only CA that may sign for a user with limited permissions, because the Secret NAME-root-user records
+	// that it signs for such users. Signer is empty for a user with full access.
 	Signer string
 }
 
@@ -39,10 +41,11 @@ type entry struct {
 	state.Authentication
 	cluster types.UID
 	grants  map[types.NamespacedName]Grant
-	// held is why users without a grant wait; empty when the next reconcile answers them.
+	// held says why users without a grant must wait; empty if the next reconcile decides about them.
 	held string
-	// applied is the spec.access that etcd's users match; nil if that is not known. It is no generation, because other
-	// edits must not wait for this controller, which a pause holds.
+	// applied is the spec.access that etcd's users match; nil if that is not known. It is a copy rather than the cluster's
+	// generation, because edits of other fields must not wait for this controller, which changes nothing while the cluster
+	// is paused.
 	applied *v1alpha1.AccessSpec
 }
 

@@ -17,11 +17,11 @@ const (
 	maxNoticeMessage = 1024
 )
 
-// notices returns status.users of the cluster. The store may be outdated or nil.
+// notices returns status.users of the cluster. o.store, the users as read from etcd, may be outdated or nil.
 func (o observation) notices(enabled bool) *v1alpha1.UsersStatus {
-	refused, withdrawn := o.refused(), o.unrevoked()
+	refused, withdrawn := o.refusedNotices(), o.unrevokedNotices()
 	if !enabled {
-		withdrawn = o.unrestricted()
+		withdrawn = o.unrestrictedNotices()
 	}
 	if len(refused)+len(withdrawn) == 0 {
 		return nil
@@ -33,7 +33,8 @@ func (o observation) notices(enabled bool) *v1alpha1.UsersStatus {
 	return s
 }
 
-// withWithdrawn adds the withdrawn users of an earlier status.
+// withWithdrawn copies into s the withdrawn users of an earlier status: those that keep access that the specs no longer
+// give.
 func withWithdrawn(s, earlier *v1alpha1.UsersStatus) *v1alpha1.UsersStatus {
 	if earlier == nil || len(earlier.Withdrawn) == 0 {
 		return s
@@ -51,9 +52,10 @@ func firstNotices(list []v1alpha1.UserNotice) []v1alpha1.UserNotice {
 	return list
 }
 
-// refused lists the users that get less than they request. Those that have had a certificate come first, and strangers
-// last, so that no namespace can crowd out a running application.
-func (o observation) refused() []v1alpha1.UserNotice {
+// refusedNotices lists the users that get less than they request. Those that have had a certificate come first, and
+// those from namespaces that the cluster does not allow come last, so that no namespace can crowd out a running
+// application.
+func (o observation) refusedNotices() []v1alpha1.UserNotice {
 	var list []v1alpha1.UserNotice
 	rank := map[string]int{}
 	for i := range o.users {
@@ -64,12 +66,12 @@ func (o observation) refused() []v1alpha1.UserNotice {
 		}
 		message := r.Text()
 		if permissions.AllowanceOf(o.cluster, u.Namespace).Empty() {
-			message, rank[title(u)] = permissions.DescribeStranger(u), 1
+			message, rank[namespacedName(u)] = permissions.DescribeStranger(u), 1
 		}
 		if u.Status.Issuer != nil {
-			rank[title(u)] = -1
+			rank[namespacedName(u)] = -1
 		}
-		list = append(list, v1alpha1.UserNotice{Name: title(u), Reason: r.Reason, Message: message})
+		list = append(list, v1alpha1.UserNotice{Name: namespacedName(u), Reason: r.Reason, Message: message})
 	}
 	slices.SortFunc(list, func(a, b v1alpha1.UserNotice) int {
 		return cmp.Or(cmp.Compare(rank[a.Name], rank[b.Name]), cmp.Compare(a.Name, b.Name))
@@ -77,14 +79,15 @@ func (o observation) refused() []v1alpha1.UserNotice {
 	return list
 }
 
-// unrestricted lists the withdrawn users of a cluster without authentication.
-func (o observation) unrestricted() []v1alpha1.UserNotice {
+// unrestrictedNotices lists the users whose full access was withdrawn, but whose certificates still give it, because
+// authentication is disabled.
+func (o observation) unrestrictedNotices() []v1alpha1.UserNotice {
 	do := "set spec.tls.caRotation to a new value"
 	if certs.HasSource(o.cluster) {
 		do = "give the client certificate issuer a new CA"
 	}
 	var list []v1alpha1.UserNotice
-	for _, w := range o.tracked().Withdrawn {
+	for _, w := range o.recordWithFullAccess().Withdrawn {
 		list = append(list, v1alpha1.UserNotice{
 			Name: w.Name, Reason: v1alpha1.ReasonAuthenticationDisabled,
 			Message: "without authentication, its certificate has full access until it expires. Set " +
@@ -94,8 +97,9 @@ func (o observation) unrestricted() []v1alpha1.UserNotice {
 	return list
 }
 
-// unrevoked lists the users that have more in etcd than the specs permit, because the operator cannot change them now.
-func (o observation) unrevoked() []v1alpha1.UserNotice {
+// unrevokedNotices lists the users that have more permissions in etcd than the specs permit, because the operator
+// cannot change them now.
+func (o observation) unrevokedNotices() []v1alpha1.UserNotice {
 	if o.store == nil {
 		return nil
 	}
@@ -110,7 +114,7 @@ func (o observation) unrevoked() []v1alpha1.UserNotice {
 			list = append(list, v1alpha1.UserNotice{
 				Name: namespace + "/" + user, Reason: reasons.UsersNotWritten.Reason,
 				Message: "it keeps " + has.Summary() + ", because the operator cannot update the users of the cluster: " +
-					cmp.Or(o.held(), "status.waits shows the error"),
+					cmp.Or(o.whyCannotChange(), "status.waits shows the error"),
 			})
 		}
 	}

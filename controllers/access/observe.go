@@ -35,13 +35,14 @@ type observation struct {
 	secret *corev1.Secret
 	record jobs.RootUser
 
-	// The rest is only read for a cluster that is managed or has had users.
+	// clientCA and the fields below are only read if the operator manages etcd's users, or the cluster has had EtcdUsers.
 
 	clientCA state.CAState
 	// trusted are the client CAs that the members' Pods trust. trustUnknown reports whether a Pod may trust others.
 	trusted      []string
 	trustUnknown bool
-	// pods can be asked. plainMember reports whether any member's Pod has no certificates, even one that is stopping.
+	// pods are the voters' Pods that can be asked for etcd's users, with the leader first. plainMember reports whether any
+	// member's Pod has no certificates, even one that is stopping.
 	pods        []state.Pod
 	plainMember bool
 	store       *permissions.Store
@@ -52,16 +53,16 @@ func (o observation) managed() bool {
 	return permissions.WantsAuthentication(o.cluster) || permissions.HasAuthentication(o.cluster) || o.record.Managed
 }
 
-// held says why etcd's users cannot be changed now; empty if the operator can change them.
-func (o observation) held() string {
+// whyCannotChange says why etcd's users cannot be changed now; empty if the operator can change them.
+func (o observation) whyCannotChange() string {
 	if ptr.Deref(o.cluster.Spec.Paused, false) {
 		return "it is paused"
 	}
-	return o.unreachable()
+	return o.whyUnreachable()
 }
 
-// unreachable says why the operator cannot work with etcd's users, even without a pause; empty if it can.
-func (o observation) unreachable() string {
+// whyUnreachable says why the operator cannot work with etcd's users, even without a pause; empty if it can.
+func (o observation) whyUnreachable() string {
 	c := o.cluster
 	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)
 	switch {
@@ -96,7 +97,7 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 		o.record = jobs.ReadRootUser(o.secret)
 	}
 	o.record.Password, o.record.Seed = cmp.Or(o.record.Password, rand.Text()), cmp.Or(o.record.Seed, rand.Text())
-	if !o.managed() && (!signs(o.cluster) || (o.secret == nil && len(o.users) == 0)) {
+	if !o.managed() && (!canIssueCertificates(o.cluster) || (o.secret == nil && len(o.users) == 0)) {
 		return o, nil
 	}
 	ca, err := ClusterSecret(ctx, reader, o.cluster, certs.CAName(key.Name, state.ClientSide))
@@ -135,7 +136,7 @@ func ClusterSecret(
 	return s, nil
 }
 
-// readPods finds the members that can be asked, and what all of them trust.
+// readPods finds the members that can be asked for etcd's users, and the client CAs that any member trusts.
 func (o *observation) readPods(ctx context.Context, reader client.Reader) error {
 	c := o.cluster
 	var list corev1.PodList
@@ -160,7 +161,8 @@ func (o *observation) readPods(ctx context.Context, reader client.Reader) error 
 	return nil
 }
 
-// addPod notes a member's Pod. One that is terminating, or a learner, still answers the operator's probes.
+// addPod adds a member's Pod to the observation. A Pod without certificates counts as plainMember even if it is
+// terminating or a learner, because it still answers the operator's probes.
 func (o *observation) addPod(p state.Pod) {
 	if !p.HasCertificates() && !p.Finished {
 		o.plainMember = true

@@ -24,7 +24,7 @@ func overlapOf(u *v1alpha1.EtcdUser) time.Duration {
 }
 
 // passwordUser returns the etcd user that has this password. etcd has one password for each user, so a password that
-// overlaps with another gets a user of its own.
+// must be valid at the same time as another gets an etcd user of its own.
 func passwordUser(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string {
 	if v.OwnUser {
 		return permissions.PasswordUserName(u, v.Generation)
@@ -56,7 +56,7 @@ func (o observation) previousPasswords(u *v1alpha1.EtcdUser) []jobs.PreviousPass
 	return list[max(0, len(list)-maxPrevious):]
 }
 
-// allPreviousPasswords returns what to record.
+// allPreviousPasswords returns each user's replaced passwords that stay valid, for the Secret NAME-root-user.
 func (o observation) allPreviousPasswords() map[types.UID][]jobs.PreviousPassword {
 	all := map[types.UID][]jobs.PreviousPassword{}
 	for i := range o.users {
@@ -67,8 +67,8 @@ func (o observation) allPreviousPasswords() map[types.UID][]jobs.PreviousPasswor
 	return all
 }
 
-// etcdUsers returns all etcd users of an EtcdUser, with the same permissions: that of its certificate, and one for each
-// password that has its own.
+// etcdUsers returns all etcd users of an EtcdUser, with the same permissions: the user that its certificate names, and
+// one for each password that needs a separate user.
 func (o observation) etcdUsers(u *v1alpha1.EtcdUser, wanted permissions.User) []permissions.User {
 	users := []permissions.User{wanted}
 	if name := passwordUser(u, o.passwordVersion(u)); name != wanted.Name {

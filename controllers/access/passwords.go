@@ -15,16 +15,18 @@ import (
 )
 
 const (
-	// firstGeneration stands for the derivation of earlier releases, which depends on password.rotation alone.
+	// firstGeneration marks a password that is derived as in earlier releases: from spec.password.rotation, without the
+	// EtcdUser's generation.
 	firstGeneration = 1
-	// searchedGenerations bounds the search for a password that etcd has, but the record does not.
+	// searchedGenerations bounds the search for a password that etcd has, but that the Secret NAME-root-user does not
+	// record.
 	searchedGenerations = 1000
-	// noPassword is the rotation of a user without spec.password.
+	// noPassword is the recorded rotation value of a user without spec.password.
 	noPassword = "none"
 )
 
-// password is derived, so a user's deleted Secret is recreated with the same password. A recreated EtcdUser gets a new
-// password.
+// password returns the user's password; empty without spec.password. The password is derived from a stored seed and the
+// user's UID, so a user's deleted Secret is recreated with the same password. A recreated EtcdUser gets a new password.
 func (o observation) password(u *v1alpha1.EtcdUser) string {
 	if u.Spec.Password == nil {
 		return ""
@@ -97,8 +99,8 @@ func rotationOf(u *v1alpha1.EtcdUser) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(ptr.Deref(u.Spec.Password.Rotation, ""))))
 }
 
-// passwordVersions returns what to record. Anyone can create an EtcdUser that names the cluster, so only permitted
-// users are added.
+// passwordVersions returns the version of each user's password, for the Secret NAME-root-user. Anyone can create an
+// EtcdUser that names the cluster, so only permitted users are added.
 func (o observation) passwordVersions() map[types.UID]jobs.PasswordVersion {
 	versions := map[types.UID]jobs.PasswordVersion{}
 	for i := range o.users {
@@ -111,7 +113,8 @@ func (o observation) passwordVersions() map[types.UID]jobs.PasswordVersion {
 	return versions
 }
 
-// passwordRecorded reports whether the stored record already yields the user's password.
+// passwordRecorded reports whether the user's password can already be derived from what the Secret NAME-root-user
+// stores.
 func (o observation) passwordRecorded(u *v1alpha1.EtcdUser) bool {
 	return o.record.Passwords == nil || o.record.Passwords[u.UID] == o.passwordVersion(u)
 }

@@ -15,8 +15,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// againstOn says who would lose access if authentication were switched on, or keeps more than the spec asks.
-func (o observation) againstOn() reasons.Problem {
+// obstacleToEnabling returns the problem if a client would lose access when authentication is enabled, or if a manually
+// created user keeps more permissions than the spec gives. The zero Problem means that there is none.
+func (o observation) obstacleToEnabling() reasons.Problem {
 	c := o.cluster
 	if o.store.Foreign(permissions.Client) && !permissions.ClientHasAllPermissions(c) {
 		return reasons.AuthChangeRefused.With("the user client keeps its permissions, because the operator did not " +
@@ -50,9 +51,10 @@ func (o observation) withAllPermissions() []string {
 	return names
 }
 
-// againstOff reports who would get full permissions if authentication were disabled.
+// obstacleToDisabling returns the problem if disabling authentication would give someone full permissions. The zero
+// Problem means that there is none.
 // Invariant: authentication stays enabled while a member accepts a certificate of a user with limited permissions.
-func (o observation) againstOff(users []permissions.User, record jobs.RootUser) reasons.Problem {
+func (o observation) obstacleToDisabling(users []permissions.User, record jobs.RootUser) reasons.Problem {
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
@@ -93,7 +95,8 @@ func (o observation) signers() []string {
 	return slices.Concat(recordedAs(ptr.Deref(o.clientCA.Previous, state.CA{})), recordedAs(o.clientCA.Signer))
 }
 
-// recordedAs identifies a CA in the record. An external one may be renewed with its key, which revokes no certificate.
+// recordedAs returns the IDs under which the Secret NAME-root-user records a CA. An external CA may be renewed with the
+// same key, which revokes no certificate, so the IDs that survive a renewal are included for it.
 func recordedAs(ca state.CA) []string {
 	if ca.Key {
 		return ca.Certificates

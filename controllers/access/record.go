@@ -10,28 +10,31 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// keptCAs is the size above which the record of the tenants' CAs drops the oldest that are no longer in use.
+// keptCAs is how many CAs of users with limited permissions the Secret NAME-root-user records. Beyond that, the oldest
+// are dropped unless they are still in use.
 const keptCAs = 64
 
-// title is how the status and the record name an EtcdUser.
-func title(u *v1alpha1.EtcdUser) string { return u.Namespace + "/" + u.Name }
+// namespacedName returns "namespace/name", which identifies an EtcdUser in the cluster's status and in the Secret
+// NAME-root-user.
+func namespacedName(u *v1alpha1.EtcdUser) string { return u.Namespace + "/" + u.Name }
 
-// signs reports whether the operator can get certificates for EtcdUsers in the cluster's TLS mode.
-func signs(c *v1alpha1.EtcdCluster) bool {
+// canIssueCertificates reports whether the operator can get certificates for EtcdUsers in the cluster's TLS mode.
+func canIssueCertificates(c *v1alpha1.EtcdCluster) bool {
 	mode := metadata.TLSMode(c)
 	return mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
 }
 
-// tracked returns the record with the users that have full access now, and those that have lost it.
+// recordWithFullAccess returns the content of the Secret NAME-root-user, updated with the users that have full access
+// now, and those that have lost it (withdrawn users).
 // Invariant: a user is recorded before it gets a certificate, so its withdrawal is noticed even if it is deleted while
 // authentication is off or the operator is down. The newest withdrawals are kept: their CAs are trusted longest.
-func (o observation) tracked() jobs.RootUser {
+func (o observation) recordWithFullAccess() jobs.RootUser {
 	record, full := o.record, map[string]bool{}
 	record.FullAccess, record.Withdrawn, record.Passwords = nil, nil, o.passwordVersions()
 	record.Previous = o.allPreviousPasswords()
 	for i := range o.users {
-		if u := &o.users[i]; signs(o.cluster) && permissions.Permitted(o.cluster, u).All {
-			record.FullAccess, full[title(u)] = append(record.FullAccess, title(u)), true
+		if u := &o.users[i]; canIssueCertificates(o.cluster) && permissions.Permitted(o.cluster, u).All {
+			record.FullAccess, full[namespacedName(u)] = append(record.FullAccess, namespacedName(u)), true
 		}
 	}
 	for _, w := range o.record.Withdrawn {
@@ -53,12 +56,13 @@ func (o observation) tracked() jobs.RootUser {
 	return record
 }
 
-// recordFor returns the record of a managed cluster. While authentication is enabled, it adds the CAs whose
-// certificates must not get full access: those of withdrawn users, and the current ones while there are tenants, before
-// any of them gets a certificate. It also adds the current ones when it removes a user, and when it finds
-// authentication enabled without a record, because it is then unknown who has received certificates.
+// recordFor returns the content of the Secret NAME-root-user for a cluster whose etcd users the operator manages. While
+// authentication is enabled, it adds the CAs whose certificates must not get full access: those of withdrawn users, and
+// the current ones while there are users with limited permissions (tenants), before any of them gets a certificate. It
+// also adds the current ones when it removes a user, and when it finds authentication enabled without a record, because
+// it is then unknown who has received certificates.
 func (o observation) recordFor(users []permissions.User) jobs.RootUser {
-	record := o.tracked()
+	record := o.recordWithFullAccess()
 	if o.store.Enabled {
 		var cas []string
 		for _, w := range record.Withdrawn {
@@ -87,8 +91,9 @@ func trimCAs(recorded, inUse []string) []string {
 	})
 }
 
-// inheritsRecord reports whether the record comes with data from an earlier EtcdCluster. It then names the CAs of that
-// cluster's users. The operator's own CAs of today have signed for a user only if it names them, too.
+// inheritsRecord reports whether the Secret NAME-root-user was retained, with the data, from an earlier EtcdCluster.
+// The Secret then lists the CAs of that cluster's users. The current CAs, which the operator generated, have signed for
+// a user only if the Secret lists them too.
 func (o observation) inheritsRecord() bool {
 	return o.secret != nil && o.secret.CreationTimestamp.Before(&o.cluster.CreationTimestamp) &&
 		!certs.HasSource(o.cluster)
@@ -99,7 +104,9 @@ func (o observation) newcomers(record jobs.RootUser) map[string]bool {
 	names := map[string]bool{}
 	for i := range o.users {
 		u := &o.users[i]
-		withdrawn := slices.ContainsFunc(record.Withdrawn, func(w jobs.Withdrawal) bool { return w.Name == title(u) })
+		withdrawn := slices.ContainsFunc(record.Withdrawn, func(w jobs.Withdrawal) bool {
+			return w.Name == namespacedName(u)
+		})
 		names[permissions.Name(u)] = u.Status.Issuer == nil && !withdrawn && !o.store.Owns(permissions.Name(u))
 	}
 	return names

@@ -36,9 +36,10 @@ import (
 const (
 	// poll is how often the operator queries an archiver's progress.
 	poll = 15 * time.Second
-	// startingPoll replaces it during the first minute of a normal start.
+	// startingPoll replaces poll during the first minute of a normal start.
 	startingPoll = 2 * time.Second
-	// rewriteAfter is how long a status is not sent again if the API server has dropped some of it.
+	// rewriteAfter is how long the operator waits before it sends the same status again, if the API server has dropped
+	// some fields.
 	rewriteAfter = 10 * time.Minute
 	// maxMessage bounds the messages of conditions, in bytes. Kubernetes takes 32768.
 	maxMessage = 2400

@@ -46,8 +46,8 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 	}
 }
 
-// set keeps the last times if nothing new is known. They grow old, and that shows it. Snapshots is the time between two
-// snapshots; 0 if every revision is archived.
+// set updates an archive's metrics. Without a new report, the timestamps keep their last values, so that their age
+// shows the problem. snapshots is the time between two snapshots; 0 if every revision is archived.
 func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *report.Report, snapshots time.Duration, now time.Time) {
 	ns, name := a.Namespace, a.Name
 	m.interval.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.ArchiveInterval(a)).Seconds())

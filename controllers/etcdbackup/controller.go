@@ -44,7 +44,7 @@ type Reconciler struct {
 	// Manual is the base URL of the documentation that messages link to.
 	Manual  pages.URL
 	Metrics *Metrics
-	// Now should be the API server's clock, which dates the creation. It may be nil.
+	// Now should be the API server's clock, because it is compared with the EtcdBackup's creation time. It may be nil.
 	Now func() time.Time
 }
 

@@ -20,17 +20,19 @@ import (
 
 // clientCA is the client CA of a cluster.
 type clientCA struct {
-	// signer signs, unless its key is lost; signedBy has only its certificates.
+	// signer is the CA that signs new certificates. Its key is empty if it is lost or held by an external issuer. signedBy
+	// has only the signer's certificates.
 	signer   pki.Pair
 	signedBy pki.Bundle
 	// bundle is all that clients have to trust, more than one CA during a rotation.
 	bundle pki.Bundle
-	// shared reports whether its certificates are known to grant access beyond this cluster, or to be issued to others.
+	// shared reports whether this CA's certificates are known to grant access beyond this cluster, or to be issued to
+	// others.
 	shared bool
 }
 
-// clientCA reads the client CA; nil until the cluster has published it. It follows what the cluster published for its
-// own clients, so that a CA that was substituted for the cluster's CA signs nothing.
+// clientCA reads the client CA; nil until the cluster has published it. The result is also nil while the CA bundle
+// differs from the one in the cluster's own client Secret, so that a CA that someone has substituted signs nothing.
 func (r *Reconciler) clientCA(ctx context.Context, c *v1alpha1.EtcdCluster) (*clientCA, error) {
 	recorded, err := access.ClusterSecret(ctx, r.Client, c, certs.CAName(c.Name, state.ClientSide))
 	if err != nil || recorded == nil {
@@ -81,7 +83,7 @@ func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *c
 	}), nil
 }
 
-// id names what the Secrets hold, as state.User has it.
+// id identifies the CA bundle and the CA that issued p, in the form of status.issuer.id and state.User.Holds.
 func (a *clientCA) id(p pki.Pair) string {
 	issuer := ""
 	if a.signedBy.IssuerOf(p.Cert) != nil {

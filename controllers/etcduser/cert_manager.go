@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// signingTime is how long cert-manager may take before the status says so.
+	// signingTime is how long cert-manager may take to sign before the status reports the delay.
 	signingTime = 10 * time.Second
 	// signingLimit is when a request is given up for a new one. cert-manager never tries a failed one again.
 	signingLimit = 10 * time.Minute
@@ -31,8 +31,8 @@ const (
 // errNotYet says that cert-manager is about to sign the certificate.
 var errNotYet = errors.New("not yet")
 
-// order is a CertificateRequest that waits for cert-manager. Its key is only in memory: after a restart of the operator
-// the user orders again.
+// order is a CertificateRequest that waits for cert-manager. The private key is only in memory, so a restarted operator
+// creates a new request.
 type order struct {
 	request *unstructured.Unstructured
 	want    pki.Request

@@ -26,7 +26,8 @@ const (
 // errUnsigned says that cert-manager has to sign a certificate first.
 var errUnsigned = errors.New("the certificate has not been requested from cert-manager yet")
 
-// request is the certificate that the user wants. It does not outlive what the cluster's owner has chosen.
+// request describes the certificate that the user's spec asks for. The lifetime is at most that of the cluster's own
+// certificates.
 func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 	r := pki.Request{CommonName: permissions.Name(u), Client: true, Lifetime: certs.CertificateLifetime(c)}
 	algorithm := certs.KeyAlgorithm(c)
@@ -49,12 +50,13 @@ func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 	return r
 }
 
-// pair is the certificate to have in all Secrets: the one that is there if it will do, else a new one. If there is a
-// problem with a new one, it is the one that is there if members accept it, or empty.
+// pair returns the certificate and key for all of the user's Secrets: the existing pair if it is reusable, and
+// otherwise a new one. If no new one can be issued, problem says why, and pair is an existing one that the members
+// still accept, or empty.
 func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons.Problem, err error) {
-	want, has := request(u, o.cluster), o.present()
+	want, has := request(u, o.cluster), o.storedPairs()
 	for _, p := range append(has, o.signed) {
-		if o.willDo(u, p, want) {
+		if o.isReusable(u, p, want) {
 			return p, nil, nil
 		}
 	}
@@ -89,7 +91,7 @@ func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons
 func (o observation) hasCertificate(u *v1alpha1.EtcdUser) bool {
 	want := request(u, o.cluster)
 	return o.clientCA != nil &&
-		slices.ContainsFunc(o.present(), func(p pki.Pair) bool { return o.willDo(u, p, want) })
+		slices.ContainsFunc(o.storedPairs(), func(p pki.Pair) bool { return o.isReusable(u, p, want) })
 }
 
 // accepted reports whether the members accept the certificate now.
@@ -97,7 +99,7 @@ func (o observation) accepted(p pki.Pair) bool {
 	return o.clientCA.bundle.Verify(p.Cert, x509.ExtKeyUsageClientAuth, o.now) == nil
 }
 
-func (o observation) willDo(u *v1alpha1.EtcdUser, p pki.Pair, want pki.Request) bool {
+func (o observation) isReusable(u *v1alpha1.EtcdUser, p pki.Pair, want pki.Request) bool {
 	c, err := pki.ParsePair(p)
 	if err != nil || o.clientCA.signedBy.IssuerOf(p.Cert) == nil {
 		return false
@@ -123,8 +125,8 @@ func (o observation) renewAt(u *v1alpha1.EtcdUser, c *x509.Certificate) time.Tim
 	return at
 }
 
-// keptLifetime returns a sentence for the status if a longer lifetime waits for the next renewal.
-func (o observation) keptLifetime(u *v1alpha1.EtcdUser, c *x509.Certificate) string {
+// describeKeptLifetime returns a sentence for the status if a longer lifetime waits for the next renewal.
+func (o observation) describeKeptLifetime(u *v1alpha1.EtcdUser, c *x509.Certificate) string {
 	wanted := request(u, o.cluster).Lifetime
 	if certs.HasSource(o.cluster) || pki.HasLifetime(c.NotBefore, c.NotAfter, wanted) ||
 		!slices.ContainsFunc(o.clientCA.signedBy.Certificates(), func(ca *x509.Certificate) bool {
@@ -152,9 +154,10 @@ func ignoredRenewal(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) string {
 	}
 }
 
-// present returns the certificates in the user's Secrets with their keys. The user can put anything there, so it tries
-// only one pair for each Secret in the spec. A certificate without a key next to it goes with the first separate key.
-func (o observation) present() []pki.Pair {
+// storedPairs returns the certificates in the user's Secrets with their keys. The user can put anything there, so it
+// tries only one pair for each Secret in the spec. A certificate whose Secret holds no key is paired with the first key
+// that is in a Secret without a certificate.
+func (o observation) storedPairs() []pki.Pair {
 	var separate []byte
 	for _, s := range o.wanted {
 		if separate == nil && keyOf(s, v1alpha1.ValueCertificate) == "" {
@@ -186,7 +189,8 @@ func (o observation) firstToExpire() *x509.Certificate {
 	return first
 }
 
-// value returns what a Secret holds where the spec puts the value. It is nil if that is missing or too large.
+// value returns the data that the existing Secret holds under the key that s assigns to value. The result is nil if the
+// data is missing or longer than limit.
 func (o observation) value(s v1alpha1.UserSecret, value v1alpha1.UserValue, limit int) []byte {
 	if has := o.secrets[s.Name]; has != nil && len(has.Data[keyOf(s, value)]) <= limit {
 		return has.Data[keyOf(s, value)]

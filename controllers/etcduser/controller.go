@@ -30,7 +30,7 @@ import (
 const (
 	// retry is the longest time between attempts when no event signals the fix, as for a Secret with another owner.
 	retry = time.Minute
-	// soon is when the cache shows what was just written.
+	// soon is a delay after which the cache normally shows what was just written.
 	soon = time.Second
 	// attemptTimeout bounds one attempt to write a user's Secrets. A webhook may take 30 s for each write.
 	attemptTimeout = 45 * time.Second
@@ -58,7 +58,7 @@ type Reconciler struct {
 
 	woken  chan event.GenericEvent
 	shares shares
-	// orders, backoffs and reconcilers are kept by the key of the user.
+	// orders, backoffs and reconcilers hold the in-memory state of each EtcdUser, by "namespace/name".
 	orders      memory.PerObject[*order]
 	backoffs    memory.PerObject[backoff]
 	reconcilers memory.PerObject[*owned.Reconciler]
@@ -106,11 +106,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: d.again}, nil
 }
 
-// settle decides from the cache. If that finds work to do, it makes an attempt, as often as the backoff allows.
+// settle decides from the cache. If Secrets need to change, it tries to write them, unless the backoff forbids that. It
+// returns the decision to report.
 func (r *Reconciler) settle(ctx context.Context, u *v1alpha1.EtcdUser, seen *observation) decision {
 	key := client.ObjectKeyFromObject(u).String()
 	b := r.backoffs.Of(key).at(seen.now, seen.inputs(u))
-	if b.holds(seen.now) {
+	if b.isTooEarly(seen.now) {
 		return decision{again: b.next.Sub(seen.now)}
 	}
 	d, err := decide(u, *seen)
@@ -127,7 +128,7 @@ func (r *Reconciler) settle(ctx context.Context, u *v1alpha1.EtcdUser, seen *obs
 	if err != nil && !errors.Is(err, errNotYet) {
 		log.FromContext(ctx).Info("Cannot update the Secrets; retrying", "in", b.delay().String(), "cause", err.Error())
 	}
-	d = outcome(d, err, b)
+	d = withAttemptResult(d, err, b)
 	// Check even a successful write: no event follows if an admission policy has changed the Secret's labels.
 	d.again = min(cmp.Or(d.again, retry), b.delay())
 	return d

@@ -25,7 +25,7 @@ import (
 // errUnconfirmed says that the cache shows work to do, which is decided only from the live Secrets.
 var errUnconfirmed = errors.New("the Secrets have not been read from the API server yet")
 
-// observation is what is known of an EtcdUser.
+// observation is everything that was read to decide about an EtcdUser: its cluster, the client CA and its Secrets.
 type observation struct {
 	now time.Time
 	// clockSkewed reports whether the API server's clock is far from now.
@@ -39,34 +39,37 @@ type observation struct {
 	wanted     []v1alpha1.UserSecret
 	secrets    map[string]*corev1.Secret
 	reconciler *owned.Reconciler
-	// confirmed reports whether the wanted Secrets were read live. taken then says why a name is not available.
+	// confirmed reports whether the wanted Secrets were read from the API server. taken then has an error for each name
+	// that something else owns.
 	confirmed bool
 	taken     map[string]error
-	// grant is nil until etcd is ready for this user. held says what the cluster waits for, if that takes a while.
+	// grant confirms that the user is set up in etcd, and is nil until then. held says why the cluster cannot set the user
+	// up now; empty if that is about to happen.
 	grant *access.Grant
 	held  string
-	// signed is what cert-manager has just signed, and unsigned why it has not.
+	// signed is the certificate that cert-manager has just signed, with its key. unsigned is the error if it has not.
 	signed   pki.Pair
 	unsigned error
 }
 
-// decision is what an EtcdUser gets, and what its status says.
+// decision is which Secrets to write or delete for an EtcdUser, and what its status says.
 type decision struct {
-	// ready is the condition; without a reason it stays as it is.
+	// ready is the Ready condition. If it has no reason, the condition in the status stays unchanged.
 	ready metav1.Condition
-	// problem is why it is not ready; zero if that never requires action.
+	// problem is why the user is not ready; zero if that never requires action.
 	problem reasons.Problem
 	// changes are the Secrets to write, and unwanted those to delete afterwards.
 	changes  []change
 	unwanted []*corev1.Secret
-	// certificate in the Secrets, and issuer as in the status.
+	// certificate is the certificate for the Secrets. issuer identifies its CA and the CA bundle, for status.issuer.id.
 	certificate *x509.Certificate
 	issuer      string
 	// again is when to reconcile again without an event; 0 for never.
 	again time.Duration
 }
 
-// refusal leaves all Secrets unchanged. Their clients keep access until the certificate expires.
+// refusal returns a decision that reports the problem and leaves all Secrets unchanged. Their clients keep access until
+// the certificate expires.
 func refusal(p reasons.Problem) decision { return decision{again: retry}.notReady(p) }
 
 // notReady makes the problem the reason of the Ready condition.
@@ -81,8 +84,8 @@ func noCertificate(why string) reasons.Problem {
 	return reasons.Wait(v1alpha1.ReasonNoCertificate, why)
 }
 
-// decide says what to write. Invariant: nothing is issued without a grant, or for more than spec.access of the
-// EtcdCluster permits.
+// decide says which Secrets to write, and what the status says. Invariant: nothing is issued before the user is set up
+// in etcd (its grant), or for more than spec.access of the EtcdCluster permits.
 func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	if d, refused := refused(u, seen); refused {
 		return d, nil
@@ -101,8 +104,8 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	if err != nil {
 		return decision{}, fmt.Errorf("read the certificate: %w", err)
 	}
-	d := given(u, seen.cluster)
-	d.ready.Message = reasons.Join(d.ready.Message, seen.keptLifetime(u, certificate))
+	d := grantedDecision(u, seen.cluster)
+	d.ready.Message = reasons.Join(d.ready.Message, seen.describeKeptLifetime(u, certificate))
 	d.again = max(soon, seen.renewAt(u, certificate).Sub(seen.now))
 	if problem != nil && certs.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
 		d = d.notReady(*problem)
@@ -121,7 +124,8 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	return d, nil
 }
 
-// overdue limits the waits that normally end before they are worth reporting.
+// overdue returns the decision for a wait that is normally too short to report. The status stays unchanged until a
+// certificate has been due for longer than retry, and then reports the problem.
 func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 	due := u.Status.CertificateRenewal
 	if u.Status.CertificateExpires == nil {
@@ -134,7 +138,8 @@ func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 		"CA or set up this user", certs.ClusterOfUser(u))).Suggest(reasons.AskClusterOwner))
 }
 
-// refused says why the user gets nothing until an administrator makes a change.
+// refused reports whether the user gets no certificate until an administrator makes a change, and returns the decision
+// that says why.
 func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	c, r := seen.cluster, permissions.Refuse(seen.cluster, u)
 	switch {
@@ -153,7 +158,8 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	}
 }
 
-// waiting says what has to happen first. Each of these waits is resolved by an event.
+// waiting reports whether the user must wait for its cluster, and returns the decision for that wait. Each of these
+// waits is resolved by an event.
 func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	c, cluster := seen.cluster, "EtcdCluster "+certs.ClusterOfUser(u).String()
 	was := ptr.Deref(meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
@@ -165,11 +171,11 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 			ready.Message += ": " + is.Reason
 		}
 	case seen.grant != nil:
-		// The cluster is about to publish its CA, or to record it as a CA of tenants.
+		// The cluster is about to publish its CA, or to record it as a CA that signs for users with limited permissions.
 		return decision{}, seen.clientCA == nil ||
 			(seen.grant.Signer != "" && seen.grant.Signer != seen.clientCA.signedBy.Hash())
 	case ptr.Deref(c.Spec.Hibernated, false):
-		d := given(u, c)
+		d := grantedDecision(u, c)
 		if d.ready.Status == metav1.ConditionTrue && !seen.hasCertificate(u) {
 			d.ready.Message += ". The user's Secrets are written then"
 		}
@@ -206,8 +212,8 @@ func sharedCA(c *v1alpha1.EtcdCluster) reasons.Problem {
 		"access beyond this cluster", c.Namespace, c.Name)).Suggest(reasons.DedicateIssuer)
 }
 
-// given is the decision for a user whose Secrets are written.
-func given(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) decision {
+// grantedDecision is the decision for a user whose Secrets are written.
+func grantedDecision(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) decision {
 	if r := permissions.Refuse(c, u); r != nil {
 		return decision{}.notReady(*r)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// freeAttempts is how many attempts in a row an event may trigger without a delay.
+	// freeAttempts is how many attempts in a row to write a user's Secrets may run without a delay.
 	freeAttempts = 3
 	// calm is how long the Secrets must stay as written, beyond the delay, for the backoff to end. The shortest
 	// certificates are renewed every 40 s.
@@ -44,7 +44,8 @@ func (o observation) inputs(u *v1alpha1.EtcdUser) string {
 	return text
 }
 
-// at returns the backoff that applies now.
+// at returns the backoff that applies now. It starts over if the inputs have changed, or if the last attempt succeeded
+// and no other was needed for a while.
 func (b backoff) at(now time.Time, inputs string) backoff {
 	if b.inputs != inputs || (!b.failed && now.After(b.next.Add(calm))) {
 		return backoff{inputs: inputs}
@@ -52,8 +53,10 @@ func (b backoff) at(now time.Time, inputs string) backoff {
 	return b
 }
 
-// holds reports whether it is too early for another attempt.
-func (b backoff) holds(now time.Time) bool { return b.attempts > freeAttempts && now.Before(b.next) }
+// isTooEarly reports whether it is too early for another attempt.
+func (b backoff) isTooEarly(now time.Time) bool {
+	return b.attempts > freeAttempts && now.Before(b.next)
+}
 
 // delay is the time between the last attempt and the next one. It doubles up to retry.
 func (b backoff) delay() time.Duration {
@@ -61,7 +64,7 @@ func (b backoff) delay() time.Duration {
 	return min(retry, soon<<min(doublings, max(0, b.attempts-freeAttempts)))
 }
 
-// after counts an attempt that ended now.
+// after returns the backoff after one more attempt, which ended now.
 func (b backoff) after(now time.Time, wrote bool, err error) backoff {
 	b.attempts++
 	b.failed = err != nil
@@ -73,8 +76,9 @@ func (b backoff) after(now time.Time, wrote bool, err error) backoff {
 }
 
 const (
-	// namespaceWorkers write the Secrets of a thousand users in seconds when a CA is rotated, and leave the API server
-	// to others. No namespace gets more, so workers remain for the others while its requests hang, as on a dead webhook.
+	// namespaceWorkers is how many EtcdUsers of one namespace are reconciled at once. That is enough to write the Secrets
+	// of a thousand users in seconds when a CA is rotated, without overloading the API server. No namespace gets more, so
+	// workers remain for the others while its requests hang, as on a dead webhook.
 	namespaceWorkers = 4
 	// stalled is how long all workers of a namespace may be busy before its other users are postponed.
 	stalled = 500 * time.Millisecond
@@ -88,13 +92,14 @@ type shares struct {
 
 type share struct {
 	slots chan struct{}
-	// callers hold or wait for a slot. moved is when one last got a slot.
+	// callers is the number of reconciles that hold or wait for a slot. moved is when a reconcile last got a slot.
 	callers int
 	moved   time.Time
 }
 
-// enter takes a slot of the namespace, and returns the function that frees it. It returns nil if the namespace has
-// stalled. This is about the workers' real time, so it does not use the reconciler's clock.
+// enter waits for one of the namespace's worker slots, and returns the function that frees it. It returns nil if no
+// reconcile has been given a slot for the duration stalled. This is about the workers' real time, so it does not use
+// the reconciler's clock.
 func (s *shares) enter(namespace string) (leave func()) {
 	own, moved := s.change(namespace, func(own *share) { own.callers++ })
 	depart := func() { s.change(namespace, func(own *share) { own.callers-- }) }

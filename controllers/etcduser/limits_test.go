@@ -126,7 +126,7 @@ func TestSecret_LabelsRestoredWithoutReissue(t *testing.T) {
 	s.Labels[metadata.ManagedByLabel] = "Helm"
 	o.put(s)
 	o.pass()
-	if !left(o.secret("dns-etcd")) || string(o.pair().Cert) != string(before.Cert) {
+	if !hasOwnLabels(o.secret("dns-etcd")) || string(o.pair().Cert) != string(before.Cert) {
 		t.Errorf("the Secret has the labels %v, or another certificate", o.secret("dns-etcd").Labels)
 	}
 	o.says(v1alpha1.ConditionReady, "True AccessGiven")
@@ -240,14 +240,14 @@ func TestReconcile_WorkDoesNotGrowWithSecretSize(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	work := func() float64 { return testing.AllocsPerRun(3, func() { seen.present(); seen.firstToExpire() }) }
+	work := func() float64 { return testing.AllocsPerRun(3, func() { seen.storedPairs(); seen.firstToExpire() }) }
 	usual, s, good := work(), seen.secrets["dns-etcd"], w.pair()
 	ca := pkitest.CA(t, "any", w.now)
 	for i := range 200 {
 		p := pkitest.Issue(t, ca, pki.Request{CommonName: "x", Client: true, Lifetime: time.Hour}, w.now)
 		s.Data[fmt.Sprint("c", i)], s.Data[fmt.Sprint("k", i)] = p.Cert, p.Key
 	}
-	if got := work(); got > 1.5*usual || len(seen.present()) != 1 {
+	if got := work(); got > 1.5*usual || len(seen.storedPairs()) != 1 {
 		t.Errorf("200 more pairs cost %.0f allocations instead of %.0f, or hide the user's own", got, usual)
 	}
 	s.Data["tls.crt"], s.Data["tls.key"] = slices.Repeat(good.Cert, 700), slices.Repeat(good.Key, 2000)

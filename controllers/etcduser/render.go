@@ -19,13 +19,14 @@ const maxDeletions = 8
 
 // change is a Secret that has to be written.
 type change struct {
-	// has is nil if the Secret does not exist, or is not the user's.
+	// has is the existing Secret, and wanted the Secret to write. has is nil if the Secret does not exist, or belongs to
+	// something else.
 	has, wanted *corev1.Secret
-	// render returns what is wanted of the Secret as it is after a write.
+	// render computes the desired Secret from an existing one, such as the API server's response to the write.
 	render func(*corev1.Secret) *corev1.Secret
 	// half reports whether the Secret holds the certificate without its key, or the key without the certificate.
 	half bool
-	// taken says why the name is not available.
+	// taken is the error if something else owns a Secret with this name; otherwise nil.
 	taken error
 }
 
@@ -65,7 +66,8 @@ func keyOf(s v1alpha1.UserSecret, value v1alpha1.UserValue) string {
 	return ""
 }
 
-// render returns a Secret as the user wants it. It keeps the labels and annotations that others have added to has.
+// render returns the Secret that spec describes. It keeps the labels and annotations that others have added to the
+// existing Secret has, which may be nil.
 func render(
 	u *v1alpha1.EtcdUser, spec v1alpha1.UserSecret, has *corev1.Secret, values map[v1alpha1.UserValue][]byte,
 ) *corev1.Secret {
@@ -81,8 +83,8 @@ func render(
 		APIVersion: v1alpha1.GroupVersion.String(), Kind: userKind, Name: u.Name, UID: u.UID, Controller: new(true),
 	}}
 	labels, annotations, _ := strings.Cut(s.Annotations[certs.AnnotationAppliedMetadata], ";")
-	s.Labels = replaced(s.Labels, labels, spec.Labels)
-	s.Annotations = replaced(s.Annotations, annotations+","+certs.AnnotationAppliedMetadata, spec.Annotations)
+	s.Labels = replaceEntries(s.Labels, labels, spec.Labels)
+	s.Annotations = replaceEntries(s.Annotations, annotations+","+certs.AnnotationAppliedMetadata, spec.Annotations)
 	maps.Copy(s.Labels, ownLabels())
 	if len(spec.Labels)+len(spec.Annotations) > 0 {
 		s.Annotations[certs.AnnotationAppliedMetadata] = keyList(spec.Labels) + ";" + keyList(spec.Annotations)
@@ -93,8 +95,8 @@ func render(
 	return s
 }
 
-// replaced removes the comma-separated former keys from m, and adds the wanted entries.
-func replaced(m map[string]string, former string, wanted map[string]string) map[string]string {
+// replaceEntries removes the comma-separated former keys from m, and adds the wanted entries.
+func replaceEntries(m map[string]string, former string, wanted map[string]string) map[string]string {
 	if m == nil {
 		m = map[string]string{}
 	}

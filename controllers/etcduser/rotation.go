@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Of returns the users that a rotation of the cluster's client CA must wait for.
+// Of returns the cluster's EtcdUsers that a rotation of the cluster's client CA must wait for.
 // Invariant: these are all users that have a certificate and any permission, even if they request more.
 func Of(ctx context.Context, cached client.Reader, c *v1alpha1.EtcdCluster) ([]state.User, error) {
 	all, err := access.UsersOf(ctx, cached, client.ObjectKeyFromObject(c))

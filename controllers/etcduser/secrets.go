@@ -19,8 +19,8 @@ import (
 
 const userKind = "EtcdUser"
 
-// ownLabels are on every Secret of an EtcdUser. None of them is of quorate.dev: what has such a label counts as a part
-// of an EtcdCluster.
+// ownLabels returns the labels of every Secret of an EtcdUser. None has the prefix quorate.dev, because an object with
+// such a label counts as part of an EtcdCluster.
 func ownLabels() map[string]string {
 	return map[string]string{
 		metadata.ManagedByLabel: metadata.ManagedBy, metadata.ComponentLabel: metadata.ComponentUser,
@@ -52,7 +52,7 @@ func (r *Reconciler) confirm(ctx context.Context, u *v1alpha1.EtcdUser, seen *ob
 		delete(seen.secrets, wanted.Name)
 		switch owner := metav1.GetControllerOf(s); {
 		case err != nil:
-		case metav1.IsControlledBy(s, u), owner == nil && left(s):
+		case metav1.IsControlledBy(s, u), owner == nil && hasOwnLabels(s):
 			seen.secrets[s.Name] = s
 		case owner != nil && owner.Kind == userKind && owner.Name == u.Name:
 			seen.taken[s.Name] = fmt.Errorf("the Secret %s belongs to a deleted EtcdUser of the same name, and "+
@@ -64,8 +64,9 @@ func (r *Reconciler) confirm(ctx context.Context, u *v1alpha1.EtcdUser, seen *ob
 	return nil
 }
 
-// left reports whether a Secret without an owner was an EtcdUser's before an orphaning deletion or a restore.
-func left(s *corev1.Secret) bool {
+// hasOwnLabels reports whether a Secret has the labels of an EtcdUser's Secrets. If it has no owner, it then belonged
+// to an EtcdUser before an orphaning deletion or a restore.
+func hasOwnLabels(s *corev1.Secret) bool {
 	for key, value := range ownLabels() {
 		if s.Labels[key] != value {
 			return false
@@ -77,7 +78,7 @@ func left(s *corev1.Secret) bool {
 // write carries out the decision, and records the written Secrets in the observation. A Secret that cannot be written
 // does not block the others, unless the certificate and its key are split between them.
 func (r *Reconciler) write(ctx context.Context, d decision, seen observation) error {
-	split := r.tryHalves(ctx, d.changes)
+	split := r.dryRunSplitPair(ctx, d.changes)
 	problems := []error{split}
 	for _, c := range d.changes {
 		if c.half && split != nil {
@@ -101,9 +102,9 @@ func (r *Reconciler) write(ctx context.Context, d decision, seen observation) er
 	return nil
 }
 
-// tryHalves checks with dry runs that all Secrets with only the certificate or only the key can be written. Writing
-// just some of them would replace a working pair with one that does not match.
-func (r *Reconciler) tryHalves(ctx context.Context, changes []change) error {
+// dryRunSplitPair checks with dry runs that all Secrets with only the certificate or only the key can be written.
+// Writing just some of them would replace a working pair with one that does not match.
+func (r *Reconciler) dryRunSplitPair(ctx context.Context, changes []change) error {
 	halves := slices.DeleteFunc(slices.Clone(changes), func(c change) bool { return !c.half })
 	if len(halves) < 2 {
 		return nil
@@ -113,9 +114,9 @@ func (r *Reconciler) tryHalves(ctx context.Context, changes []change) error {
 		switch {
 		case err != nil:
 		case c.has == nil:
-			err = writing(c.wanted, r.Client.Create(ctx, c.wanted.DeepCopy(), client.DryRunAll))
+			err = wrapWriteError(c.wanted, r.Client.Create(ctx, c.wanted.DeepCopy(), client.DryRunAll))
 		case c.has.Type == c.wanted.Type:
-			err = writing(c.wanted, r.Client.Update(ctx, c.wanted.DeepCopy(), client.DryRunAll))
+			err = wrapWriteError(c.wanted, r.Client.Update(ctx, c.wanted.DeepCopy(), client.DryRunAll))
 		default:
 			err = r.dryRunReplacement(ctx, c.wanted)
 		}
@@ -132,7 +133,7 @@ func (r *Reconciler) put(ctx context.Context, c change) error {
 		return c.taken
 	case c.has == nil:
 	case c.has.Type == c.wanted.Type:
-		return writing(c.wanted, r.Client.Update(ctx, c.wanted))
+		return wrapWriteError(c.wanted, r.Client.Update(ctx, c.wanted))
 	default: // the type of a Secret is immutable
 		if err := r.dryRunReplacement(ctx, c.wanted); err != nil {
 			return err
@@ -141,7 +142,7 @@ func (r *Reconciler) put(ctx context.Context, c change) error {
 			return err
 		}
 	}
-	return writing(c.wanted, r.Client.Create(ctx, c.wanted))
+	return wrapWriteError(c.wanted, r.Client.Create(ctx, c.wanted))
 }
 
 // dryRunReplacement checks a Secret whose predecessor still exists, and so takes its name and its share of a quota.
@@ -152,11 +153,11 @@ func (r *Reconciler) dryRunReplacement(ctx context.Context, s *corev1.Secret) er
 	case dryrun.Accepted, dryrun.OverQuota, dryrun.Unsupported:
 		return nil
 	default:
-		return writing(s, err)
+		return wrapWriteError(s, err)
 	}
 }
 
-func writing(s *corev1.Secret, err error) error {
+func wrapWriteError(s *corev1.Secret, err error) error {
 	if err != nil {
 		return fmt.Errorf("write Secret %s: %w", s.Name, err)
 	}

@@ -42,10 +42,10 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 	options.ReconciliationTimeout = retry
 	options.RateLimiter = workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](soon, retry)
 	err = ctrl.NewControllerManagedBy(mgr).
-		For(&v1alpha1.EtcdUser{}, builder.WithPredicates(matters())).
+		For(&v1alpha1.EtcdUser{}, builder.WithPredicates(relevantChanges())).
 		WatchesRawSource(source.Kind(secrets, &corev1.Secret{}, owner)).
 		WatchesRawSource(source.Channel(r.woken, &handler.EnqueueRequestForObject{})).
-		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.usersOfCluster), builder.WithPredicates(matters())).
+		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.usersOfCluster), builder.WithPredicates(relevantChanges())).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.usersOfCA)).
 		WithOptions(options).
 		Complete(r)
@@ -55,15 +55,15 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 	return nil
 }
 
-// matters keeps only the changes of an EtcdUser or EtcdCluster that users depend on. A cluster's status changes with
-// every failed member.
-func matters() predicate.Predicate {
+// relevantChanges keeps only the changes of an EtcdUser or EtcdCluster that users depend on. A cluster's status changes
+// with every failed member.
+func relevantChanges() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return outline(e.ObjectOld) != outline(e.ObjectNew)
+		return relevantFields(e.ObjectOld) != relevantFields(e.ObjectNew)
 	}}
 }
 
-func outline(obj client.Object) string {
+func relevantFields(obj client.Object) string {
 	text := fmt.Sprintln(obj.GetUID(), obj.GetGeneration(), obj.GetAnnotations()[v1alpha1.AnnotationRenewCertificates])
 	if cluster, is := obj.(*unstructured.Unstructured); is {
 		status, _ := cluster.Object["status"].(map[string]any)
@@ -72,7 +72,7 @@ func outline(obj client.Object) string {
 	return text
 }
 
-// Wake triggers a reconcile of a user whose ledger entry has changed.
+// Wake triggers a reconcile of a user whose entry in the access.Ledger has changed.
 func (r *Reconciler) Wake(ctx context.Context, user client.ObjectKey) {
 	u := &v1alpha1.EtcdUser{}
 	u.Namespace, u.Name = user.Namespace, user.Name
@@ -91,7 +91,7 @@ func (r *Reconciler) usersOfCluster(ctx context.Context, cluster client.Object) 
 	return requests
 }
 
-// usersOfCA finds whom a change of a cluster's client CA concerns.
+// usersOfCA finds the EtcdUsers to reconcile when the Secret of a cluster's client CA or client certificate changes.
 func (r *Reconciler) usersOfCA(ctx context.Context, secret client.Object) []reconcile.Request {
 	name := secret.GetLabels()[metadata.LabelCluster]
 	switch secret.GetName() {

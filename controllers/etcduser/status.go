@@ -32,9 +32,9 @@ const (
 	maxPermissions = 256
 )
 
-// outcome is what the status says after an attempt to carry out the decision. No error stays unreported for longer than
-// the free attempts take.
-func outcome(d decision, err error, b backoff) decision {
+// withAttemptResult returns the decision to report in the status after an attempt to write the Secrets ended with err.
+// An error that may be temporary is left out of the status only for the first freeAttempts attempts.
+func withAttemptResult(d decision, err error, b backoff) decision {
 	if err == nil {
 		if len(d.changes) > 0 && b.writes >= contested {
 			return d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten,
@@ -72,7 +72,7 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 	}
 	// A running application must not count as a new user because its status was lost, or one of its Secrets fails.
 	if s.Issuer == nil && seen.clientCA != nil && seen.hasCertificate(u) {
-		id := seen.clientCA.id(seen.present()[0])
+		id := seen.clientCA.id(seen.storedPairs()[0])
 		s.Issuer = &v1alpha1.UserIssuer{ID: id, Since: new(metav1.NewTime(seen.now.Truncate(time.Second)))}
 	}
 	if first := seen.firstToExpire(); first != nil && (d.certificate != nil || seen.confirmed) {
@@ -120,7 +120,8 @@ func setConditions(u *v1alpha1.EtcdUser, d decision, now time.Time) {
 	}
 }
 
-// setPassword reports which password the Secrets have. That starts the overlap of the previous one.
+// setPassword records in the status which password the Secrets have. That starts the time for which the previous
+// password stays valid (spec.password.overlap).
 func setPassword(s *v1alpha1.EtcdUserStatus, g access.Grant) {
 	s.PasswordUserName, s.PreviousPasswordExpires = nil, nil
 	if g.Password != "" {
@@ -131,7 +132,8 @@ func setPassword(s *v1alpha1.EtcdUserStatus, g access.Grant) {
 	}
 }
 
-// setAddresses reports how to reach the cluster. A namespace that it does not allow learns nothing about it.
+// setAddresses sets the cluster's endpoints, Service URL and etcd image in the user's status. They stay empty if the
+// cluster does not allow users from that namespace.
 func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) {
 	s := &u.Status
 	s.Endpoints, s.ServiceURL, s.Image = nil, nil, nil
@@ -150,7 +152,7 @@ func (o observation) effective(u *v1alpha1.EtcdUser) (has permissions.User, know
 	case o.cluster == nil || !o.canConnect(u) || (o.grant != nil && o.grant.Taken):
 		return permissions.User{}, true
 	case !permissions.HasAuthentication(o.cluster) && (o.grant == nil || o.grant.Signer == ""):
-		// Only a user that etcd restricts has a signer. Its grant may be ahead of the cluster's status.
+		// Only the grant of a user with limited permissions names a signer. The grant may be newer than the cluster's status.
 		return permissions.User{All: true}, true
 	}
 	has = permissions.Effective(o.cluster, u)
@@ -160,7 +162,7 @@ func (o observation) effective(u *v1alpha1.EtcdUser) (has permissions.User, know
 // canConnect reports whether the user may hold a certificate that the members accept. Deleting a Secret does not
 // invalidate its copies, so without a Secret the status decides.
 func (o observation) canConnect(u *v1alpha1.EtcdUser) bool {
-	has := o.present()
+	has := o.storedPairs()
 	if o.clientCA != nil && len(has) > 0 {
 		return slices.ContainsFunc(has, o.accepted)
 	}

@@ -119,7 +119,7 @@ func adopt(ctx context.Context, p *cli.Plugin, o adoptOptions, name string) erro
 	}
 	err = a.run(ctx)
 	if ctx.Err() != nil {
-		fmt.Fprint(p.Err, a.interrupted())
+		fmt.Fprint(p.Err, a.describeInterruption())
 		return cli.Exit(1)
 	}
 	return err

@@ -220,8 +220,9 @@ func (a *adopter) deleted() error {
 	return errors.New(message)
 }
 
-// interrupted says what happens without this command.
-func (a *adopter) interrupted() string {
+// describeInterruption returns the message for a user who has interrupted the command: the state of the takeover, and
+// how to continue.
+func (a *adopter) describeInterruption() string {
 	state := "The source has not been changed."
 	switch stage := stageOf(a.cluster); {
 	case a.options.DryRun:
