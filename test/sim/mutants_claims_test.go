@@ -8,7 +8,7 @@ func claimMutants() []mutant {
 	}
 	return []mutant{
 		in("nodes", "call every paused cluster ready", "Ready means that all voters serve",
-			statusDir+"conditions.go", "&& pausedAtRest(c):", "&& (pausedAtRest(c) || MUTANT):"),
+			statusDir+"conditions.go", "&& readyUnlessPaused(c):", "&& (readyUnlessPaused(c) || MUTANT):"),
 		in("tenants", "be ready before access is withdrawn", "Ready means that spec.access is applied",
 			"controllers/access/ledger.go", "e.Outdated = !e.matches(c)", "e.Outdated = !e.matches(c) && !MUTANT"),
 		in("admission", "take a member that answers for a quorum", "Available means that a majority serves",

@@ -126,7 +126,7 @@ func regressionMutants() []mutant {
 			name: "lower a PDB that is not in the cache", themes: "nodes",
 			breaks: "the PDB never lets a majority be evicted",
 			edits: []mutation{{
-				"internal/operator/act/writer.go", "err == nil && w.cached(seen)", "err == nil && w.cached(seen) && !MUTANT",
+				"internal/operator/act/writer.go", "err == nil && w.belongsInCache(seen)", "err == nil && w.belongsInCache(seen) && !MUTANT",
 			}, {
 				"internal/operator/act/pdb.go", "mayVote(c, &pods.Items[i])", "mayVote(c, &pods.Items[i]) && !MUTANT",
 			}},

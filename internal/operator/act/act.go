@@ -33,7 +33,7 @@ type Executor struct {
 	Etcd etcd.Dialer
 	// PromoteAs promotes a learner as a user with a password; see etcd.Pool.PromoteAs.
 	PromoteAs func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
-	// Sources lifts the fence of a canceled takeover.
+	// Sources makes the source etcd of a takeover accept writes again, after a cancellation or a rollback.
 	Sources source.Client
 	// Observer makes the live observation before an irreversible step.
 	Observer *observe.Observer
@@ -41,7 +41,8 @@ type Executor struct {
 	Expect *Expectations
 	// Operations run the long-running calls.
 	Operations *etcd.Operations
-	// NewToken generates a lineage for the tokens of a new cluster. It must never return the same value twice.
+	// NewToken generates the unique part of a new cluster's --initial-cluster-token. It must never return the same value
+	// twice.
 	NewToken func() string
 	// Reverted is called when a change that someone else made to a supporting object was reverted. It may be nil.
 	Reverted func(cluster *v1alpha1.EtcdCluster, message string)
@@ -69,10 +70,10 @@ func (e *Executor) confirmAndExecute(ctx context.Context, c *state.Cluster, step
 	return e.execute(ctx, c, step)
 }
 
-// permit has Kubernetes try, without a write, the Pod that the step will need. Then it confirms the step on the live
-// state and returns that. The confirmation comes last, right before the step.
+// permit checks that a step may be executed. It dry-runs the Pod or the image change that the step will need. Then it
+// confirms the step on the live state, and returns that state. The confirmation comes last, right before the step.
 func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
-	tried := successors(c, step)
+	tried := replacementPods(c, step)
 	for _, pod := range tried {
 		if err := e.dryRunPod(ctx, pod, step); err != nil {
 			return nil, err
@@ -85,7 +86,7 @@ func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step
 	if err != nil {
 		return nil, err
 	}
-	if !equality.Semantic.DeepEqual(successors(live, step), tried) {
+	if !equality.Semantic.DeepEqual(replacementPods(live, step), tried) {
 		return nil, fmt.Errorf("%q: the replacement Pod would now be different: %w", step, errChanged)
 	}
 	return live, nil
@@ -146,7 +147,7 @@ func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
 	case d.Needs.Links:
 		e.Observer.AddLinks(ctx, c)
 	case d.Needs.Takeover != nil:
-		c.Source.Rejected = e.dryRun(ctx, c, *d.Needs.Takeover)
+		c.Source.Rejected = e.dryRunTakeover(ctx, c, *d.Needs.Takeover)
 	default:
 		return d
 	}

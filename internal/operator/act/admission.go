@@ -24,8 +24,8 @@ const (
 	ignorePodQuota podQuota = false
 )
 
-// dryRunReplacement reports whether Kubernetes would create the new member with one of these templates. If not, it
-// returns the answer for the first.
+// dryRunReplacement checks whether Kubernetes would create a replacement member with at least one of the launches,
+// which differ in their template. If it rejects all of them, the result is the rejection of the first.
 func (e *Executor) dryRunReplacement(ctx context.Context, c *state.Cluster, launches []steps.Launch) *state.DryRun {
 	var first *state.DryRun
 	for _, l := range launches {
@@ -40,8 +40,8 @@ func (e *Executor) dryRunReplacement(ctx context.Context, c *state.Cluster, laun
 	return first
 }
 
-// dryRunLaunch tries what the launch would create. A quota for PVCs always counts, because a replaced member's PVC is
-// kept until the new member is a voter.
+// dryRunLaunch creates a member's Pod, and its PVC if that is new, as a dry run. A quota for PVCs always counts,
+// because a replaced member's PVC is kept until the new member is a voter.
 func (e *Executor) dryRunLaunch(ctx context.Context, c *state.Cluster, l steps.Launch, quota podQuota) *state.DryRun {
 	objects := []client.Object{launchedPod(c.Object, l)}
 	if l.First && l.Volume != "" {
@@ -61,8 +61,9 @@ func (e *Executor) dryRunLaunch(ctx context.Context, c *state.Cluster, l steps.L
 	return &state.DryRun{}
 }
 
-// describeRefusal uses the words of the status for a known cause, and otherwise those of the API server. The text is
-// never empty, is the same for each attempt, and is short enough for a wait to quote all of it.
+// describeRefusal says why Kubernetes rejected a request: in the operator's own wording if the cause is known, and
+// otherwise in the API server's. The text is never empty, is the same for each attempt, and is short enough for a wait
+// to quote all of it.
 func describeRefusal(err error) string {
 	known := reasons.DescribeExceededQuota(err)
 	if p := reasons.OfError(err); known == "" && p.Cause != reasons.Failed {

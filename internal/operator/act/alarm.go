@@ -10,7 +10,7 @@ import (
 )
 
 func (e *Executor) raiseCorrupt(ctx context.Context, c *state.Cluster, s steps.RaiseCorrupt) error {
-	asked, err := e.asked(c, s)
+	asked, err := e.clientForChange(c, s)
 	if err != nil {
 		return err
 	}
@@ -22,7 +22,7 @@ func (e *Executor) raiseCorrupt(ctx context.Context, c *state.Cluster, s steps.R
 
 // disarm clears an alarm.
 func (e *Executor) disarm(ctx context.Context, c *state.Cluster, s steps.DisarmAlarm) error {
-	asked, err := e.asked(c, s)
+	asked, err := e.clientForChange(c, s)
 	if err != nil {
 		return err
 	}

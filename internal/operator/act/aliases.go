@@ -17,7 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyEndpointSlices keeps the slices of the step's aliases. A failure does not block the others.
+// applyEndpointSlices creates or updates the EndpointSlices of the aliases, the Services that give the cluster other
+// names. A failure does not block the others.
 func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyEndpointSlices) error {
 	var names []string
 	var failed error
@@ -26,7 +27,7 @@ func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s ste
 		d := network.AliasSlice(c, a, c.Routes)
 		names = append(names, d.Name)
 		err := w.apply(ctx, d)
-		if failed = errors.Join(failed, err); !a.DNSProbe && persists(err) {
+		if failed = errors.Join(failed, err); !a.DNSProbe && isLastingRejection(err) {
 			why := ", because Kubernetes rejects its endpoints: " + state.StripVarying(err.Error())
 			cutOff = append(cutOff, reasons.ClientsCutOff.With(a.Name+why).About(a.Name).Blocking())
 		}
@@ -40,8 +41,9 @@ func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s ste
 	return failed
 }
 
-// persists reports whether RBAC, a quota or admission is in the way of a write, which a retry does not change.
-func persists(err error) bool {
+// isLastingRejection reports whether RBAC, a quota or admission is in the way of a write, which a retry does not
+// change.
+func isLastingRejection(err error) bool {
 	return rejected(err) && !apierrors.IsTooManyRequests(err) && !NamespaceGone(err)
 }
 

@@ -17,7 +17,7 @@ func countAttempt(obj metav1.Object, annotation string, now time.Time, target st
 	obj.SetAnnotations(state.WithBackoff(obj.GetAnnotations(), annotation, next))
 }
 
-// recordRestart counts the deletion of a Pod that is about to be sent.
+// recordRestart counts a restart in the backoff annotation of the member's PVC, before the Pod is deleted.
 func recordRestart(ctx context.Context, w *writer, now time.Time, s steps.DeletePod) error {
 	return changeVolume(ctx, w, s.Record.Volume, func(v *corev1.PersistentVolumeClaim) {
 		countAttempt(v, s.Record.Annotation, now, string(s.UID))

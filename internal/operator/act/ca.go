@@ -20,8 +20,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// setCA changes the Secret with a side's CAs, which it reads live. When two operators change it, one wins and the other
-// observes again.
+// setCA creates or changes the Secret with the peer CAs or the client CAs. The Secret is read live. When two operators
+// change it, one wins and the other observes again.
 func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
 	name := certs.CAName(w.cluster.Name, s.Side)
 	seen, err := w.ownSecret(ctx, name)
@@ -40,11 +40,11 @@ func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthorit
 	case steps.CreateCA:
 		now, err = createFirstCA(ctx, w, c, s.Side)
 	case steps.ReplaceCA:
-		now, err = replaced(ctx, w, c, s.Side)
+		now, err = replacementCA(ctx, w, c, s.Side)
 	case steps.RestoreCA, steps.SupplantCA:
-		now, err = restored(ctx, w, c, s.Side)
+		now, err = restoredCA(ctx, w, c, s.Side)
 	default:
-		now, err = rotated(ctx, w, c, s, seen)
+		now, err = rotatedCA(ctx, w, c, s, seen)
 	}
 	if err != nil {
 		return err
@@ -79,9 +79,9 @@ func createFirstCA(ctx context.Context, w *writer, c *state.Cluster, side state.
 	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster)}, err
 }
 
-// replaced returns a CA created from scratch. Invariant: a recovery is in progress, and its rule has verified that no
-// remaining Pod trusts the previous CA.
-func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
+// replacementCA returns a CA created from scratch. Invariant: a recovery is in progress, and its rule has verified that
+// no remaining Pod trusts the previous CA.
+func replacementCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	r := c.ActiveReseed()
 	if r == nil {
 		return certs.StoredCA{}, fmt.Errorf("no recovery is in progress: %w", errChanged)
@@ -90,7 +90,7 @@ func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side)
 	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster), Recovery: r.ID()}, err
 }
 
-// bundleOf is the hash of the CAs that the record trusts; empty when it cannot be read.
+// bundleOf returns the hash of the CA bundle in a CA Secret; empty if the Secret cannot be parsed.
 func bundleOf(s *corev1.Secret) string {
 	a, err := certs.ParseCA(s)
 	if err != nil {
@@ -111,7 +111,7 @@ func (w *writer) ownSecret(ctx context.Context, name string) (*corev1.Secret, er
 	case seen.Labels[metadata.LabelCluster] != w.cluster.Name, owner != nil && owner.UID != w.cluster.UID:
 		return nil, belongsToOther("Secret " + name)
 	case seen.DeletionTimestamp != nil:
-		return nil, awaitEnd(&seen)
+		return nil, beingDeletedError(&seen)
 	}
 	return &seen, nil
 }
@@ -135,8 +135,8 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 	return w.update(ctx, desired)
 }
 
-// generateCA is a new CA of the operator's own. In modes where the certificates come from elsewhere it is the CA of
-// that external Secret, without a key.
+// generateCA creates a new CA for peers or clients. In the TLS modes where certificates come from elsewhere, it returns
+// the CA in the external Secret instead, without a key.
 func generateCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (pki.Pair, error) {
 	if c.TLS.Managed {
 		name := w.cluster.Name + " " + string(side)
@@ -167,8 +167,8 @@ func readExternalCertificate(ctx context.Context, w *writer, name state.Certific
 	return pair, bundle, nil
 }
 
-// rotated is the next step of a rotation, from the CAs as they are recorded now.
-func rotated(
+// rotatedCA returns the CAs after the step's stage of a rotation or renewal, starting from the CA Secret seen.
+func rotatedCA(
 	ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority, seen *corev1.Secret,
 ) (certs.StoredCA, error) {
 	if seen == nil {
@@ -208,9 +208,9 @@ func rotated(
 	return now, nil
 }
 
-// restored recreates the record of a lost CA from what the Pods trust and what is published. The previous CA remains
-// the signer, although its key is lost, and a new CA is next.
-func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
+// restoredCA rebuilds the content of a lost CA Secret from the CAs that the Pods trust and from the published
+// certificates. The previous CA remains the signer, although its key is lost, and a rotation to a new CA begins.
+func restoredCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	var now certs.StoredCA
 	trusted, err := trustedNow(ctx, w, c, side)
 	if err != nil {

@@ -66,7 +66,8 @@ func (e *Executor) requestCertificates(ctx context.Context, c *state.Cluster, _ 
 	return nil
 }
 
-// requestCertificate reads the object live, because the operator does not watch kinds that may not be installed.
+// requestCertificate creates or updates one cert-manager Certificate. It reads the Certificate live, because the
+// operator does not watch kinds that may not be installed.
 func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName) error {
 	cert := c.TLS.Certificates[name]
 	desired := certs.CertManagerCertificate(w.cluster, name, cert.Wanted)
@@ -104,9 +105,10 @@ func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name s
 	return ownIssued(ctx, w, seen)
 }
 
-// ownIssued has Kubernetes delete what cert-manager issued together with the Certificate, and so with the cluster.
-// cert-manager itself leaves the Secret behind, with its private key, unless --enable-certificate-owner-ref is set. It
-// leaves owners alone that others have named (cert-manager internal/controller/certificates/policies/checks.go).
+// ownIssued makes the Certificate an owner of the Secret that cert-manager issued, so that Kubernetes deletes the
+// Secret with the Certificate, and so with the cluster. cert-manager itself leaves the Secret behind, with its private
+// key, unless --enable-certificate-owner-ref is set. It leaves owners alone that others have named (cert-manager
+// internal/controller/certificates/policies/checks.go).
 func ownIssued(ctx context.Context, w *writer, certificate *unstructured.Unstructured) error {
 	name, _, _ := unstructured.NestedString(certificate.Object, "spec", "secretName")
 	s := &corev1.Secret{}

@@ -19,8 +19,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// publishCertificate writes the Secret of a certificate, with the CAs that its side trusts now. A renewal also brings a
-// new certificate, from the CA that signs now or from the external Secret.
+// publishCertificate writes the Secret of a certificate, with the current CA bundle for peers or for clients, whichever
+// the certificate is for. A renewal also brings a new certificate, from the CA that signs now or from the external
+// Secret.
 func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishCertificate) error {
 	authority, bundle, err := readCA(ctx, w, s.Name.Side())
 	if err != nil {
@@ -36,7 +37,7 @@ func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s step
 	var pair pki.Pair
 	switch {
 	case s.Renew:
-		pair, err = renewed(ctx, w, c, s.Name, authority)
+		pair, err = renewedCertificate(ctx, w, c, s.Name, authority)
 	case seen == nil:
 		err = fmt.Errorf("the %s certificate no longer exists: %w", s.Name, errChanged)
 	default:
@@ -45,12 +46,13 @@ func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s step
 	if err != nil {
 		return err
 	}
-	desired := certs.CertificateSecret(w.cluster, s.Name, pair, bundle, since(c, seen, pair, bundle))
+	desired := certs.CertificateSecret(w.cluster, s.Name, pair, bundle, publishedSince(c, seen, pair, bundle))
 	return w.putSecret(ctx, seen, desired)
 }
 
-// since is when clients could first load what is published: the CAs, and a certificate of this issuer.
-func since(c *state.Cluster, seen *corev1.Secret, pair pki.Pair, bundle pki.Bundle) time.Time {
+// publishedSince returns since when clients have been able to load this CA bundle, and a certificate from pair's
+// issuer, from the Secret seen. If the Secret has something else, the result is now.
+func publishedSince(c *state.Cluster, seen *corev1.Secret, pair pki.Pair, bundle pki.Bundle) time.Time {
 	if seen == nil {
 		return c.Now
 	}
@@ -83,8 +85,8 @@ func readCA(ctx context.Context, w *writer, side state.Side) (certs.StoredCA, pk
 	return a, bundle, err
 }
 
-// renewed returns a new certificate. An external one must be issued by the CA that all parties trust.
-func renewed(
+// renewedCertificate returns a new certificate. An external one must be issued by the CA that all parties trust.
+func renewedCertificate(
 	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a certs.StoredCA,
 ) (pki.Pair, error) {
 	if c.TLS.Certificates[name].External == nil {
@@ -108,7 +110,7 @@ func renewed(
 	return pair, nil
 }
 
-// publishTrust creates the ConfigMap with what members trust. It is named for its content and never changes.
+// publishTrust creates the ConfigMap with the CAs that members trust. It is named for its content and never changes.
 func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishTrust) error {
 	_, peer, err := readCA(ctx, w, state.PeerSide)
 	if err != nil {
@@ -135,7 +137,7 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.Publ
 		return belongsToOther("ConfigMap " + cm.Name)
 	}
 	if seen.DeletionTimestamp != nil {
-		return awaitEnd(seen)
+		return beingDeletedError(seen)
 	}
 	_, damage := certs.ParseTrust(w.cluster.Name, seen)
 	if damage == nil && seen.Labels[metadata.ComponentLabel] == metadata.ComponentTrust {
@@ -145,8 +147,8 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.Publ
 	return w.remove(ctx, seen)
 }
 
-// pruneTrust deletes ConfigMaps that no Pod mounts. The Pods are read live, because the cache may not show a new one
-// yet.
+// pruneTrust deletes the ConfigMaps of trusted CAs that no Pod mounts anymore. The Pods are read live, because the
+// cache may not show a new one yet.
 func pruneTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PruneTrust) error {
 	var pods corev1.PodList
 	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),

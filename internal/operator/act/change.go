@@ -64,9 +64,9 @@ func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*c
 	return nil
 }
 
-// resizePod changes cpu and memory, and then records that. After a crash in between, the same change is sent again and
-// does nothing. A refusal of Kubernetes is recorded too, so that the Pod is created again instead, unless Kubernetes
-// would refuse the new Pod as well.
+// resizePod changes a Pod's CPU and memory in place, and then records the new resources on the Pod. After a crash in
+// between, the same change is sent again and does nothing. A rejection is also recorded on the Pod, so that the Pod is
+// recreated instead, unless Kubernetes would reject the new Pod as well.
 func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizePod) error {
 	c = member.ClusterFor(c, s.Member)
 	pod, err := livePod(ctx, w, s.Member, s.PodUID)

@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/dryrun"
 )
 
-// Platforms reserve karpenter.sh/do-not-disrupt, because the annotation holds up their node upgrades. No one has asked
-// the operator to set it, so a refusal is a notice and no failure.
+// Some platforms forbid karpenter.sh/do-not-disrupt, because the annotation holds up their node upgrades. No one has
+// asked the operator to set it, so a refusal is a notice and no failure.
 
 // annotationRetry is how soon a refused annotation is tried again. No event signals a changed policy.
 const annotationRetry = 5 * time.Minute
@@ -28,8 +28,9 @@ type refusedAnnotation struct {
 	retry, needed time.Time
 }
 
-// RefusedAnnotations returns a notice for each Pod whose do-not-disrupt this reconcile could not change. Call it after
-// the ensures, because it forgets the refusals that they no longer met.
+// RefusedAnnotations returns a notice for each Pod whose annotation karpenter.sh/do-not-disrupt this reconcile could
+// not change. Call it after the reconcile's steps have run, because it forgets the refusals that did not come up again
+// in this reconcile.
 func (e *Executor) RefusedAnnotations(c *state.Cluster) (notices reasons.Problems) {
 	refused := e.memoryOf(c).refusedAnnotations
 	maps.DeleteFunc(refused, func(_ types.UID, r refusedAnnotation) bool { return !r.needed.Equal(c.Now) })
@@ -39,8 +40,8 @@ func (e *Executor) RefusedAnnotations(c *state.Cluster) (notices reasons.Problem
 	return notices
 }
 
-// changeDoNotDisrupt writes the metadata of a Pod whose do-not-disrupt must change. If that is refused, or was a short
-// while ago, it writes the other labels and annotations alone. Their refusal is still a failure.
+// changeDoNotDisrupt writes the metadata of a Pod whose do-not-disrupt annotation must change. If Kubernetes rejects
+// that, or did so recently, only the other labels and annotations are written. A rejection of those is an error.
 func (e *Executor) changeDoNotDisrupt(ctx context.Context, c *state.Cluster, pod client.Object) error {
 	w, refused := e.writer(c), e.memoryOf(c).refusedAnnotations
 	all := func(seen client.Object) client.Object { return withMetadata(c, seen) }

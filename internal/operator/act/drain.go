@@ -21,7 +21,8 @@ func labelForClients(ctx context.Context, w *writer, _ *state.Cluster, s steps.L
 	})
 }
 
-// withdraw remembers a refusal, so that a policy which forbids changes to an old Pod does not block its removal.
+// withdraw takes a member's Pod out of the Services for clients, by changing its labels. If the member is about to be
+// removed, a rejection is remembered, so that a policy which forbids changes to an old Pod does not block its removal.
 func (e *Executor) withdraw(ctx context.Context, c *state.Cluster, s steps.Withdraw) error {
 	leave := member.Withdraw
 	switch {
@@ -31,7 +32,7 @@ func (e *Executor) withdraw(ctx context.Context, c *state.Cluster, s steps.Withd
 		leave = func(p *corev1.Pod) { member.WithdrawForRemoval(p, c.Now) }
 	}
 	err := changePod(ctx, e.writer(c), s.Member, s.PodUID, leave)
-	if s.ForRemoval && persists(err) {
+	if s.ForRemoval && isLastingRejection(err) {
 		e.memoryOf(c).keptInServices = s.PodUID
 	}
 	return client.IgnoreNotFound(err)

@@ -19,9 +19,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// successors are the Pods that Kubernetes must accept to replace the one that the step deletes; none when the step
+// replacementPods are the Pods that Kubernetes must accept to replace the one that the step deletes; none when the step
 // restarts no member.
-func successors(c *state.Cluster, step steps.Step) []*corev1.Pod {
+func replacementPods(c *state.Cluster, step steps.Step) []*corev1.Pod {
 	s, deletes := step.(steps.DeletePod)
 	if !deletes {
 		return nil
@@ -37,23 +37,24 @@ func successors(c *state.Cluster, step steps.Step) []*corev1.Pod {
 	return pods
 }
 
-// podWithOwnClass is the Pod of the launch with its template's PriorityClass. Kubernetes must accept that Pod before a
-// member starts with another voter's class, because the member then proves its template. A mistyped class would
-// otherwise become part of the template that every restart falls back on.
+// podWithOwnClass returns the launch's Pod with the PriorityClass of its own template. A member may start with another
+// voter's class instead, so that it cannot preempt that voter. Its start still marks the template as working, so
+// Kubernetes must accept this Pod first. Otherwise a mistyped class would become part of the template that every
+// restart falls back on.
 func podWithOwnClass(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 	l.Start.HeldClass = nil
 	return launchedPod(c, l)
 }
 
-// dryRunPod checks whether the API server would accept the Pod. Invariant: a running member is not stopped for
-// a Pod that Kubernetes is known to reject. An answer that is not about the Pod blocks nothing: an exceeded quota still
-// counts the running one. If there is no answer, the step fails, because the Pod may have been rejected a moment ago.
+// dryRunPod checks whether the API server would accept the Pod. Invariant: a running member is not stopped for a Pod
+// that Kubernetes is known to reject. An answer that is not about the Pod blocks nothing: an exceeded quota still
+// counts the running Pod. If there is no answer, the step fails, because the Pod may have been rejected a moment ago.
 func (e *Executor) dryRunPod(ctx context.Context, pod *corev1.Pod, step steps.Step) error {
-	return judge(e.Client.Create(ctx, pod.DeepCopy(), client.DryRunAll), pod, step)
+	return dryRunError(e.Client.Create(ctx, pod.DeepCopy(), client.DryRunAll), pod, step)
 }
 
-// judge turns the answer to a dry run into an error, if the step must not be done.
-func judge(err error, pod *corev1.Pod, step steps.Step) error {
+// dryRunError turns the answer to a dry run into an error, if the step must not be done.
+func dryRunError(err error, pod *corev1.Pod, step steps.Step) error {
 	switch answer := dryrun.Classify(err); {
 	case answer == dryrun.NamespaceGone, isTransient(answer):
 		return fmt.Errorf("dry-run the replacement of %s: %w", describe(pod), err)

@@ -16,9 +16,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// dryRunImage asks whether the API server would accept another image in a running Pod. The volume records the
-// new version before the change: if Kubernetes refused that version, a member whose Pod is lost could not start again.
-// If admission denies or skips the update but accepts a new Pod, the Pod records that, and the next plan recreates it.
+// dryRunImage asks whether the API server would accept another image in a running Pod. The volume records the new
+// version before the change: if Kubernetes refused that version, a member whose Pod is lost could not start again. If
+// admission denies or skips the update but accepts a new Pod, an annotation on the Pod records the refusal, and the
+// next plan recreates the Pod.
 func (e *Executor) dryRunImage(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	s, patches := step.(steps.PatchPod)
 	if !patches {
@@ -46,7 +47,7 @@ func (e *Executor) dryRunImage(ctx context.Context, c *state.Cluster, step steps
 				"the images of new Pods and this Pod cannot be recreated").Suggest(reasons.CoverPodUpdates),
 		}}
 	}
-	return judge(err, pod, step)
+	return dryRunError(err, pod, step)
 }
 
 // acceptsNewPod reports whether the member can be given a new Pod with this version, and a dry run does not refuse it.

@@ -25,7 +25,7 @@ type conflictError string
 func (e conflictError) Error() string { return string(e) }
 func (e conflictError) Unwrap() error { return ErrConflict }
 
-// belongsToOther is the error about an object whose name the cluster needs.
+// belongsToOther returns an ErrConflict for an object that has a name that the cluster needs, but another owner.
 func belongsToOther(object string) error {
 	return conflictError(object + " belongs to something else: delete or rename it")
 }
@@ -41,11 +41,12 @@ func noExecutor(s steps.Step) error { return fmt.Errorf("%w %T", errNoExecutor, 
 var errNamespaceGone = errors.New("the namespace is being deleted")
 
 // RefusedError means that a step cannot be executed yet: the live state forbids it although the cache did not, or
-// Kubernetes or etcd rejects it. Problems are what it is waiting for. Step is nil if they are self-explanatory.
+// Kubernetes or etcd rejects it. Problems say what the step is waiting for. Step is nil if the problems are clear
+// without it.
 type RefusedError struct {
 	Step     steps.Step
 	Problems reasons.Problems
-	// Live is true if the live state forbids the step. That may soon change, or soon show up in the cache.
+	// Live is true if the live state forbids the step. That state may soon change, or soon show up in the cache.
 	Live bool
 	// Cause is the error from etcd; see Later for when to retry.
 	Cause error
@@ -60,16 +61,16 @@ func (e *RefusedError) Error() string {
 	return fmt.Sprintf("cannot %s now: %s", e.Step, e.Problems[0].Text())
 }
 
-// awaitEnd returns the error for an object that is being deleted. Finalizers may keep it for a long time. Its removal
-// triggers an event.
-func awaitEnd(obj client.Object) error {
+// beingDeletedError returns the error for an object that is being deleted. Finalizers may keep it for a long time. Its
+// removal triggers an event.
+func beingDeletedError(obj client.Object) error {
 	return &RefusedError{Problems: reasons.Problems{
 		reasons.Wait(v1alpha1.ReasonWaiting, describe(obj)+" "+certs.BeingDeleted),
 	}}
 }
 
-// etcdRetry is how long to wait after etcd answered "later". No event says when etcd would accept the change (members
-// are connected for 5 s, a learner is in sync).
+// etcdRetry is how long to wait after etcd has rejected a change for now. No event says when etcd would accept the
+// change (members are connected for 5 s, a learner is in sync).
 const etcdRetry = time.Second
 
 // Later reports whether the error only means "not yet", and how long to wait before retrying. Either etcd said so, or

@@ -148,7 +148,7 @@ func (e *Expectations) settled(ctx context.Context, key expectationKey, x expect
 	}
 	gone := now == nil || now.GetUID() != x.uid
 	caughtUp := (seen == nil && now == nil) || (seen != nil && now != nil && seen.GetUID() == now.GetUID())
-	return (gone && caughtUp) || (seen == nil && now != nil && x.shownBy(now) && hidden(now)), nil
+	return (gone && caughtUp) || (seen == nil && now != nil && x.shownBy(now) && lacksClusterLabel(now)), nil
 }
 
 // patience is how long to wait for the cache before asking the API server. A terminating object that the cache lacks is
@@ -160,8 +160,9 @@ func (x expectation) patience(cached client.Object) time.Duration {
 	return liveCheckAfter
 }
 
-// hidden reports whether the object has lost the label by which the cache selects, and so does not show there.
-func hidden(obj client.Object) bool {
+// lacksClusterLabel reports whether the object has lost the label by which the cache selects, and so does not show
+// there.
+func lacksClusterLabel(obj client.Object) bool {
 	_, labelled := obj.GetLabels()[metadata.LabelCluster]
 	return !labelled
 }
@@ -172,7 +173,8 @@ func (x expectation) shownBy(obj client.Object) bool {
 	case obj == nil:
 		return x.deleted
 	case obj.GetUID() != x.uid:
-		// It is another object of the same name. Only the resource version says whether it came before ours or after.
+		// This is another object of the same name. Only the resource version says whether it is older or newer than the
+		// object that the operator wrote.
 		return versionOf(obj) > x.version
 	case x.deleted:
 		return obj.GetDeletionTimestamp() != nil

@@ -10,7 +10,7 @@ import (
 
 // handlers has one row for each type of step. Only Do may reach them, because it first confirms the steps that need it.
 var handlers = []handler{
-	// The latch.
+	// The latch: the ConfigMap with the cluster's identity.
 	onExecutor[steps.CreateLatch]((*Executor).beginBootstrap),
 	on[steps.RestoreLatch](restoreLatch),
 	on[steps.RestartBootstrap](restartBootstrap),
@@ -92,7 +92,8 @@ var handlers = []handler{
 	on[steps.PublishTrust](publishTrust),
 	on[steps.PruneTrust](pruneTrust),
 
-	// Reseeds: restore, recovery and takeover. No step deletes or changes an old volume, apart from marking it as kept.
+	// Restore, recovery and takeover, which all fill a new volume. No step deletes or changes an old volume, apart from
+	// marking it as kept.
 	on[steps.InspectVolume](inspectVolume),
 	on[steps.InspectArchive](inspectArchive),
 	on[steps.HoldVolume](holdVolume),
@@ -118,7 +119,7 @@ var handlers = []handler{
 	onTakeover(func(t *state.Takeover, _ steps.RecordRollBack) { t.RolledBack = true }),
 }
 
-// execute does a step that is permitted.
+// execute runs the handler of a step. The caller must have confirmed the step, if it needs that.
 func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	for _, h := range handlers {
 		if h.step == reflect.TypeOf(step) {
@@ -157,7 +158,7 @@ func on[S steps.Step](do func(context.Context, *writer, *state.Cluster, S) error
 	})
 }
 
-// onLatch handles a step that only changes fields of the latch.
+// onLatch handles a step that only changes fields of the latch, the ConfigMap with the cluster's identity.
 func onLatch[S steps.Step](change func(*state.Latch, S)) handler {
 	return on(func(ctx context.Context, w *writer, c *state.Cluster, s S) error {
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { change(l, s); return *l })

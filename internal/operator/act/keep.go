@@ -19,13 +19,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyServices remembers the result, because the optional Services must yield to these.
+// applyServices applies the required Services and remembers the result. If there is no room for a required Service, the
+// optional Services for stable peer addresses are removed.
 func (e *Executor) applyServices(ctx context.Context, c *state.Cluster, s steps.ApplyServices) error {
 	e.memoryOf(c).services = applyServices(ctx, e.writer(c), c, s)
 	return e.memoryOf(c).services
 }
 
-// applyServices keeps the desired Services. It closes those of former members, and deletes those of former aliases.
+// applyServices creates or updates the peer, client, member and alias Services. If the step prunes, the Services of
+// former members stop selecting Pods, and those of former aliases are deleted.
 func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.ApplyServices) error {
 	desired := []*corev1.Service{network.PeerService(w.cluster)}
 	forClients := func(svc *corev1.Service, steered bool) {
@@ -78,7 +80,8 @@ func (w *writer) eachOtherService(
 	return failed
 }
 
-// applyAlias leaves a Service alone that someone else, such as Helm, has created since the observation.
+// applyAlias creates or updates an alias, a Service that gives the cluster another name. It leaves a Service alone that
+// someone else, such as Helm, has created since the observation.
 func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
 	var seen corev1.Service
 	switch err := w.Get(ctx, client.ObjectKeyFromObject(alias), &seen); {
@@ -97,7 +100,7 @@ func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
 }
 
 // applyEach applies every Service, even if one fails: a client Service that the user's edits made invalid must not keep
-// members from theirs. A silent webhook is waited for once, not for each Service.
+// the members from getting their Services. An unresponsive webhook is waited for once, not for each Service.
 func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error {
 	var refused, waiting error
 	for _, d := range desired {
@@ -108,7 +111,7 @@ func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error 
 			continue
 		}
 		refused = errors.Join(refused, err)
-		if w.silent(began, err) {
+		if w.failedSlowly(began, err) {
 			break
 		}
 	}

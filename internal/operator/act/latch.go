@@ -45,17 +45,19 @@ func without(ids, others []uint64) []uint64 {
 
 func setVersion(l *state.Latch, version string) {
 	l.Version = version
-	logSince(l, releases.Minor(version))
+	lowerLogSince(l, releases.Minor(version))
 }
 
-// logSince records that a member's log may come to hold entries of an earlier minor.
-func logSince(l *state.Latch, minor string) {
+// lowerLogSince records in the latch that the members' raft logs may get entries from this minor version of etcd, if it
+// is older than the recorded one.
+func lowerLogSince(l *state.Latch, minor string) {
 	if releases.Older(minor, l.LogSince) {
 		l.LogSince, l.Snapshots = minor, nil
 	}
 }
 
-// createLatch creates the latch exclusively: when two operators try, one wins and the other observes again.
+// createLatch creates the latch, the ConfigMap with the cluster's identity. The creation is exclusive: when two
+// operators try, one wins and the other observes again.
 func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 	err := w.create(ctx, records.Latch(w.cluster, l))
 	if !apierrors.IsAlreadyExists(err) {
@@ -76,8 +78,9 @@ func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 	return err
 }
 
-// changeLatch applies change to the latch as it was observed, not as the cache holds it by now, and writes that at
-// the observed resource version: when two operators try, one wins and the other observes again.
+// changeLatch applies change to the latch (the ConfigMap with the cluster's identity) as it was observed, not as the
+// cache holds it by now, and writes that at the observed resource version: when two operators try, one wins and the
+// other observes again.
 func changeLatch(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Latch) state.Latch) error {
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)

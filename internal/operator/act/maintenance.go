@@ -19,7 +19,7 @@ import (
 
 // compact compacts the history of all members.
 func (e *Executor) compact(ctx context.Context, c *state.Cluster, s steps.Compact) error {
-	asked, err := e.asked(c, s)
+	asked, err := e.clientForChange(c, s)
 	if err != nil {
 		return err
 	}
@@ -30,7 +30,8 @@ func (e *Executor) compact(ctx context.Context, c *state.Cluster, s steps.Compac
 	return nil
 }
 
-// padLog treats a failure as a change of the cluster: a member has stopped, or there is an election.
+// padLog appends filler entries to the raft log, through the healthy voters. A failure only causes a new observation,
+// because it means that a member has stopped, or that there is an election.
 func (e *Executor) padLog(ctx context.Context, c *state.Cluster, s steps.PadLog) error {
 	var voters []etcd.Client
 	for _, m := range c.HealthyVoters() {
@@ -46,8 +47,8 @@ func (e *Executor) padLog(ctx context.Context, c *state.Cluster, s steps.PadLog)
 	return nil
 }
 
-// addRaftEntry lists the alarms. A failure is only logged: the status already names the member that does not answer,
-// and the next reconcile tries again.
+// addRaftEntry adds a harmless entry to the raft log by listing the alarms, a request that goes through raft. A failure
+// is only logged: the status already names the member that does not answer, and the next reconcile tries again.
 func (e *Executor) addRaftEntry(ctx context.Context, c *state.Cluster, s steps.AddRaftEntry) error {
 	asked, err := e.connect(c, *c.MemberByID(s.Through))
 	if err == nil {
@@ -59,7 +60,8 @@ func (e *Executor) addRaftEntry(ctx context.Context, c *state.Cluster, s steps.A
 	return nil
 }
 
-// hashData logs nothing, unlike inBackground, because a busy cluster is sampled several times a minute.
+// hashData starts hashing the members' data in the background, so that it can be compared. Unlike inBackground, it logs
+// nothing, because a busy cluster is sampled several times a minute.
 func (e *Executor) hashData(_ context.Context, c *state.Cluster, s steps.HashData) error {
 	call, err := e.Observer.Hashes(c).Prepare(c, s.Task, e.connect)
 	if err == nil {
@@ -68,9 +70,10 @@ func (e *Executor) hashData(_ context.Context, c *state.Cluster, s steps.HashDat
 	return err
 }
 
-// recordDefragmentation counts a defragmentation, unless a restart already has or an alarm asks for it. It also records
-// the database copy that the member is about to create, if nothing would delete it after a kill. That record is removed
-// when the defragmentation has finished.
+// recordDefragmentation counts a defragmentation attempt for the backoff, on the member's PVC or Pod. The attempt does
+// not count if a restart for it was already counted, or if etcd has an alarm. It also records the database copy that
+// the member is about to create, if nothing would delete it after a kill. That record is removed when the
+// defragmentation has finished.
 func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *state.Member) error {
 	if m == nil || m.Pod == nil {
 		return nil

@@ -28,10 +28,10 @@ func clientKey(namespace, name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: namespace, Name: name}
 }
 
-// startMembers creates volumes and Pods. A member that never had a volume (or Pod, when ephemeral) is recorded in the
-// latch first: from then on a missing volume means lost data.
+// startMembers creates volumes and Pods. A member that never had a volume (or Pod, when ephemeral) is first recorded as
+// launched in the latch, the ConfigMap with the cluster's identity. From then on, a missing volume means lost data.
 func startMembers(ctx context.Context, w *writer, c *state.Cluster, s steps.StartMembers) error {
-	latch, err := recordLaunched(ctx, w, c, firsts(s.Members))
+	latch, err := recordLaunched(ctx, w, c, firstLaunchIDs(s.Members))
 	if err != nil {
 		return err
 	}
@@ -39,8 +39,8 @@ func startMembers(ctx context.Context, w *writer, c *state.Cluster, s steps.Star
 	return errors.Join(err, withdrawLaunched(ctx, w, latch, nothing))
 }
 
-// firsts are the IDs of members that never had a volume (or Pod, when ephemeral).
-func firsts(launches []steps.Launch) []uint64 {
+// firstLaunchIDs are the IDs of members that never had a volume (or Pod, when ephemeral).
+func firstLaunchIDs(launches []steps.Launch) []uint64 {
 	var ids []uint64
 	for _, l := range launches {
 		if l.First {
@@ -50,19 +50,19 @@ func firsts(launches []steps.Launch) []uint64 {
 	return ids
 }
 
-// startEach starts the members in sequence. It returns the first-time launches for which certainly nothing was created.
-// A failure does not block the others, unless it was slow: they would wait for the same unresponsive webhook.
+// startEach starts the members in sequence. It returns the IDs of the new members for which certainly nothing was
+// created. A failure does not block the others, unless it was slow: they would wait for the same unresponsive webhook.
 func startEach(ctx context.Context, w *writer, launches []steps.Launch) (nothing []uint64, err error) {
 	var errs []error
 	silent := false
 	for i, l := range launches {
 		if silent || ctx.Err() != nil {
-			return append(nothing, firsts(launches[i:])...), errors.Join(append(errs, ctx.Err())...)
+			return append(nothing, firstLaunchIDs(launches[i:])...), errors.Join(append(errs, ctx.Err())...)
 		}
 		began := w.expect.now()
 		created, err := startMember(ctx, w, l)
 		errs = append(errs, err)
-		silent = w.silent(began, err)
+		silent = w.failedSlowly(began, err)
 		if l.First && !created && rejected(err) {
 			nothing = append(nothing, l.Incarnation.MemberID)
 		}
@@ -70,7 +70,8 @@ func startEach(ctx context.Context, w *writer, launches []steps.Launch) (nothing
 	return nothing, errors.Join(errs...)
 }
 
-// recordLaunched adds the IDs to the latch's record, and drops those of members that no longer exist.
+// recordLaunched adds the IDs to the latch ConfigMap's list of members that have been given a volume (or Pod, when
+// ephemeral). It drops the IDs of members that no longer exist, and returns the updated latch.
 func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint64) (*state.Latch, error) {
 	if c.Latch == nil {
 		return nil, fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
@@ -84,7 +85,7 @@ func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint
 	})
 	latch.Launched = append(latch.Launched, ids...)
 	cm := records.Latch(w.cluster, latch)
-	ctx, cancel := answered(ctx)
+	ctx, cancel := withAnswerTimeout(ctx)
 	defer cancel()
 	if err := w.update(ctx, cm); err != nil {
 		return nil, err
@@ -93,13 +94,14 @@ func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint
 	return &latch, nil
 }
 
-// withdrawLaunched takes IDs off the record for which the API server certainly created nothing. It does so even when
-// the time for the reconcile is over, because an ID on record without data counts as lost data.
+// withdrawLaunched removes from the latch ConfigMap's list of launched members the IDs for which the API server
+// certainly created nothing. It does so even when the time for the reconcile is over, because an ID on record without
+// data counts as lost data.
 func withdrawLaunched(ctx context.Context, w *writer, latch *state.Latch, ids []uint64) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	ctx, cancel := answered(ctx)
+	ctx, cancel := withAnswerTimeout(ctx)
 	defer cancel()
 	latch.Launched = without(latch.Launched, ids)
 	return w.update(ctx, records.Latch(w.cluster, *latch))
@@ -112,16 +114,17 @@ func rejected(err error) bool {
 		apierrors.IsTooManyRequests(err) || errors.Is(err, ErrConflict) || webhookDown(err)
 }
 
-// webhookDown reports whether a webhook does not answer, without which nothing is created.
+// webhookDown reports whether a request failed because an admission webhook could not be called. The API server then
+// stores nothing.
 func webhookDown(err error) bool {
 	return apierrors.IsInternalError(err) && strings.Contains(err.Error(), "failed calling webhook")
 }
 
-// startMember creates the volume if the incarnation never had one, records the version that is about to run on it, and
-// creates the Pod. The names contain the incarnation, so nothing is ever created twice. It reports whether something
-// that holds data was, or may have been, created. Once begun, it is not cut short.
+// startMember creates the PVC if the member never had one, records the version that is about to run on it, and creates
+// the Pod. The names are fixed for each member ID, so nothing is ever created twice. It reports whether something that
+// holds data was, or may have been, created. Once begun, it is not cut short.
 func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, err error) {
-	ctx, cancel := answered(ctx)
+	ctx, cancel := withAnswerTimeout(ctx)
 	defer cancel()
 	if l.Start.HeldClass != nil {
 		pod := podWithOwnClass(w.cluster, l)
@@ -133,7 +136,7 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 	case l.Volume == "":
 	case l.First:
 		volume := member.Volume(member.WithTemplate(w.cluster, l.Start.Template), l.Incarnation)
-		if err := createTwice(ctx, w, volume); err != nil {
+		if err := createWithRetry(ctx, w, volume); err != nil {
 			return false, ownedByOther(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
 		}
 		created = true
@@ -141,7 +144,7 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 			l.Start.VolumeCheckImage = ""
 		}
 	default:
-		if err := usable(ctx, w, l); err != nil {
+		if err := checkVolumeUsable(ctx, w, l); err != nil {
 			return true, err
 		}
 		pvc := &corev1.PersistentVolumeClaim{}
@@ -153,15 +156,16 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 	}
 	if err := w.create(ctx, launchedPod(w.cluster, l)); err != nil {
 		err = ownedByOther(ctx, w, err, &corev1.Pod{}, metadata.MemberName(w.cluster.Name, l.Incarnation.Slot))
-		keepUnused(ctx, w, l, err)
+		recordStillUnused(ctx, w, l, err)
 		return created, err
 	}
 	return true, nil
 }
 
-// keepUnused records that a member of the bootstrap has still not run, if its Pod was certainly not created. A policy
-// may refuse its image, and the user may then choose another minor version. Without the record, that version waits.
-func keepUnused(ctx context.Context, w *writer, l steps.Launch, failure error) {
+// recordStillUnused marks the PVC of an initial member as never used, if its Pod was certainly not created. A policy
+// may reject the image, and the user may then choose another minor version of etcd. Without the mark, the operator
+// would hold that version back.
+func recordStillUnused(ctx context.Context, w *writer, l steps.Launch, failure error) {
 	if !rejected(failure) || l.Volume == "" || l.Start.Existing || (!l.First && !l.Unused) {
 		return
 	}
@@ -170,18 +174,19 @@ func keepUnused(ctx context.Context, w *writer, l steps.Launch, failure error) {
 	}
 }
 
-// createTwice repeats a request that got no response. If it never arrived, the missing object would count as lost data.
-// The first error is kept, because that request may still take effect.
-func createTwice(ctx context.Context, w *writer, obj client.Object) error {
+// createWithRetry creates the object, and repeats the request once if it got no response. If the request never arrived,
+// the missing object would count as lost data. The first error is kept, because that request may still take effect.
+func createWithRetry(ctx context.Context, w *writer, obj client.Object) error {
 	began := w.expect.now()
 	err := w.create(ctx, obj)
-	if err != nil && !errors.As(err, new(apierrors.APIStatus)) && !w.silent(began, err) && w.create(ctx, obj) == nil {
+	if err != nil && !errors.As(err, new(apierrors.APIStatus)) && !w.failedSlowly(began, err) &&
+		w.create(ctx, obj) == nil {
 		return nil
 	}
 	return err
 }
 
-// launchedPod is the Pod that starts the member.
+// launchedPod returns the Pod to create for a member's launch.
 func launchedPod(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 	pod := member.Pod(c, l.Incarnation, l.Start)
 	if l.First || l.Unused {
@@ -190,11 +195,12 @@ func launchedPod(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 	return pod
 }
 
-// usable returns an error unless a member may start on the PVC. The PVC is read live, because the cache may predate the
-// removal of its member, and a retired volume is never started. (If it is retired right after this, raft still rejects
-// the member.) The PVC must also belong to the cluster of the latch: after a recovery, members of the lost cluster must
-// not start alongside the new one, and their PVCs are retired only a moment later.
-func usable(ctx context.Context, w *writer, l steps.Launch) error {
+// checkVolumeUsable returns an error unless a member may start on the PVC. The PVC is read live, because the cache may
+// predate the removal of its member, and a retired volume is never started. (If it is retired right after this, raft
+// still rejects the member.) The PVC must also belong to the etcd cluster that the latch ConfigMap identifies: after a
+// recovery, members of the lost cluster must not start alongside the new one, and their PVCs are retired only a moment
+// later.
+func checkVolumeUsable(ctx context.Context, w *writer, l steps.Launch) error {
 	pvc, latch, err := pvcAndLatch(ctx, w, l.Volume)
 	if err != nil {
 		return err
@@ -215,7 +221,8 @@ func usable(ctx context.Context, w *writer, l steps.Launch) error {
 	return nil
 }
 
-// pvcAndLatch reads both live and at once: the end of a Pod has just made the API server busy.
+// pvcAndLatch reads the PVC and the latch ConfigMap from the API server. The requests run in parallel, because the API
+// server is busy right after a Pod has stopped.
 func pvcAndLatch(ctx context.Context, w *writer, volume string) (*corev1.PersistentVolumeClaim, state.Latch, error) {
 	var pvc corev1.PersistentVolumeClaim
 	var cm corev1.ConfigMap
@@ -297,7 +304,8 @@ func podVersion(c *state.Cluster, uid types.UID) string {
 	return ""
 }
 
-// deleteVolume deletes exactly the retired volume that was observed live, in the state in which it was observed.
+// deleteVolume deletes exactly the PVC, no longer used by any member, that was observed live, in the state in which it
+// was observed.
 func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteVolume) error {
 	candidates := slices.Clone(c.Leftovers.Volumes)
 	for _, r := range c.Reseeds {

@@ -76,7 +76,7 @@ func TestStartMembers_RejectsVolumeFromBeforeRecovery(t *testing.T) {
 	c, e := w.observe(), w.operator
 	writer := &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}
 	launch := steps.Launch{Volume: c.Members[0].Volume.Name, VolumeUID: c.Members[0].Volume.UID}
-	if err := usable(t.Context(), writer, launch); err != nil {
+	if err := checkVolumeUsable(t.Context(), writer, launch); err != nil {
 		t.Errorf("the member's own volume is rejected: %v", err)
 	}
 	recovered := records.Latch(c.Object, records.NewLatch(c.Object, 2, "recovered-2", 3, statetest.Version))
@@ -84,7 +84,7 @@ func TestStartMembers_RejectsVolumeFromBeforeRecovery(t *testing.T) {
 	if err := w.api.Update(t.Context(), recovered); err != nil {
 		t.Fatal(err)
 	}
-	if err := usable(t.Context(), writer, launch); !errors.Is(err, errChanged) {
+	if err := checkVolumeUsable(t.Context(), writer, launch); !errors.Is(err, errChanged) {
 		t.Errorf("an operator that has not seen the recovery would start the member: %v", err)
 	}
 }

@@ -20,16 +20,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// membership changes etcd's membership by calling send with the member to ask. Nothing is sent twice: when the outcome
-// is unknown, the next observation lists the members and sees it.
-func (e *Executor) membership(
+// changeMembership changes etcd's membership by calling send with the member to ask. Nothing is sent twice: when the
+// outcome is unknown, the next observation lists the members and sees it.
+func (e *Executor) changeMembership(
 	ctx context.Context, c *state.Cluster, step steps.Step, send func(asked etcd.Client) error,
 ) error {
-	asked, err := e.asked(c, step)
+	asked, err := e.clientForChange(c, step)
 	if err != nil {
 		return err
 	}
-	if err := e.sameList(ctx, c, asked); err != nil {
+	if err := e.checkMemberList(ctx, c, asked); err != nil {
 		return err
 	}
 	if err := send(asked); err != nil {
@@ -39,24 +39,26 @@ func (e *Executor) membership(
 }
 
 func (e *Executor) updatePeerURL(ctx context.Context, c *state.Cluster, s steps.UpdatePeerURL) error {
-	return e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.UpdatePeerURL(ctx, s.ID, s.PeerURL) })
+	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error {
+		return asked.UpdatePeerURL(ctx, s.ID, s.PeerURL)
+	})
 }
 
 func (e *Executor) moveLeader(ctx context.Context, c *state.Cluster, s steps.MoveLeader) error {
-	return e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.MoveLeader(ctx, s.ToID) })
+	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error { return asked.MoveLeader(ctx, s.ToID) })
 }
 
 func (e *Executor) cancelDowngrade(ctx context.Context, c *state.Cluster, s steps.CancelDowngrade) error {
-	return e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.CancelDowngrade(ctx) })
+	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error { return asked.CancelDowngrade(ctx) })
 }
 
-// enableDowngrade enables etcd's downgrade. Before, it records whether members of the lower minor are going to write to
-// the logs.
+// enableDowngrade enables etcd's downgrade. First it records in the latch ConfigMap that members of the lower minor
+// version are going to write to the raft logs.
 func (e *Executor) enableDowngrade(ctx context.Context, c *state.Cluster, s steps.EnableDowngrade) error {
-	return e.membership(ctx, c, s, func(asked etcd.Client) error {
+	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error {
 		if releases.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
 			err := changeLatch(ctx, e.writer(c), c, func(l *state.Latch) state.Latch {
-				logSince(l, s.Target)
+				lowerLogSince(l, s.Target)
 				l.Snapshots, l.Saving = nil, s.Save
 				return *l
 			})
@@ -68,10 +70,11 @@ func (e *Executor) enableDowngrade(ctx context.Context, c *state.Cluster, s step
 	})
 }
 
-// asked is the member that is asked for a change: the leader, whose view of who is connected counts. When the leader
-// itself is to be removed, or does not answer the operator, it is another voter, which forwards the change
-// (server/etcdserver/server.go, configure and PromoteMember). Only the leader can hand over the leadership.
-func (e *Executor) asked(c *state.Cluster, step steps.Step) (etcd.Client, error) {
+// clientForChange connects to the member that should get the step's request. That is normally the leader, whose view of
+// who is connected counts. When the leader itself is to be removed, or does not answer the operator, it is another
+// voter, which forwards the change (server/etcdserver/server.go, configure and PromoteMember). Only the leader can hand
+// over the leadership.
+func (e *Executor) clientForChange(c *state.Cluster, step steps.Step) (etcd.Client, error) {
 	leader := c.MemberByID(c.Etcd.Leader)
 	runs := leader != nil && leader.Pod != nil && leader.Pod.IP != ""
 	_, transfers := step.(steps.MoveLeader)
@@ -94,7 +97,7 @@ func (e *Executor) promote(ctx context.Context, c *state.Cluster, s steps.Promot
 	if err := changePod(ctx, e.writer(c), s.Name, s.PodUID, member.SetVoter); err != nil {
 		return err
 	}
-	return e.membership(ctx, c, s, func(asked etcd.Client) error { return e.sendPromotion(ctx, c, asked, s) })
+	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error { return e.sendPromotion(ctx, c, asked, s) })
 }
 
 // sendPromotion promotes a learner. If that has to go through a follower while authentication is enabled, the operator
@@ -113,7 +116,7 @@ func (e *Executor) sendPromotion(ctx context.Context, c *state.Cluster, asked et
 	return e.PromoteAs(ctx, follower, permissions.Root, jobs.ReadRootUser(&secret).Password, s.ID)
 }
 
-// addLearner asks the followers if the leader refuses.
+// addLearner adds a learner to etcd. If the leader rejects the request for now, it is sent to the followers.
 //
 // Invariant: a learner does not vote, so it costs no majority regardless of which member admits it.
 func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, s steps.AddLearner) error {
@@ -121,14 +124,14 @@ func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, s steps.Add
 		_, err := asked.AddLearner(ctx, s.PeerURL)
 		return err
 	}
-	return e.membership(ctx, c, s, func(asked etcd.Client) error {
+	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error {
 		return e.askOthers(c, add(asked), healthyFollowers(c), add)
 	})
 }
 
-// askOthers sends a change to one member after another, for as long as the answer is "later". Each judges by its own
-// connections, and can count a working peer as disconnected: a request that fails after the peer has connected counts
-// against it until it connects again (server/etcdserver/api/rafthttp, peerStatus).
+// askOthers sends a change to one member after another, for as long as the answer is etcd.ErrLater. Each member judges
+// by its own connections, and can count a working peer as disconnected: a request that fails after the peer has
+// connected counts against it until it connects again (server/etcdserver/api/rafthttp, peerStatus).
 func (e *Executor) askOthers(
 	c *state.Cluster, answer error, others []state.Member, send func(etcd.Client) error,
 ) error {
@@ -159,10 +162,10 @@ func (e *Executor) connect(c *state.Cluster, m state.Member) (etcd.Client, error
 	return client, nil
 }
 
-// sameList returns an error unless the membership is still the one that was planned on. It lists linearizably, right
-// before the change. If another change slips in after that, raft refuses ours (it allows one at a time), and so does
-// max-learners.
-func (e *Executor) sameList(ctx context.Context, c *state.Cluster, leader etcd.Client) error {
+// checkMemberList returns an error unless the membership is still the one that the plan observed. It lists
+// linearizably, right before the change. If another change slips in after that, raft refuses ours (it allows one at a
+// time), and so does max-learners.
+func (e *Executor) checkMemberList(ctx context.Context, c *state.Cluster, leader etcd.Client) error {
 	list, err := leader.Members(ctx)
 	if err != nil {
 		return fmt.Errorf("list the members: %w", err)

@@ -16,19 +16,22 @@ type clusterMemory struct {
 	certificates  certificateRequests
 	reconciler    owned.Reconciler
 	addresses     failedAddresses
-	// refusedAnnotations has the Pods whose do-not-disrupt cannot be changed.
+	// refusedAnnotations has the Pods whose annotation karpenter.sh/do-not-disrupt Kubernetes refuses to change.
 	refusedAnnotations map[types.UID]refusedAnnotation
-	// services is how the last reconcile of the required Services ended.
+	// services is the error from the last attempt to apply the required Services; nil if it succeeded.
 	services error
-	// keptInServices is state.Cluster.KeptInServices.
+	// keptInServices is a Pod that Kubernetes refused to take out of the Services. Decide copies it to state.Cluster.
 	keptInServices types.UID
-	// placeholderRefusal is state.Cluster.PlaceholderRefusal, for as long as a placeholder is missing.
+	// placeholderRefusal says why the placeholder Pod, which asks for room for a member, could not be created. Decide
+	// copies it to state.Cluster, and clears it once no placeholder is missing.
 	placeholderRefusal string
-	// placeholderWouldPreempt is state.Cluster.PlaceholderWouldPreempt, if there is a refusal.
+	// placeholderWouldPreempt reports whether the operator itself refused the placeholder, because it could have preempted
+	// a voter. It counts only while placeholderRefusal is set.
 	placeholderWouldPreempt bool
 }
 
-// Reconciler returns what keeps the cluster's objects as desired.
+// Reconciler returns the cluster's owned.Reconciler, which updates objects such as Services to match their desired
+// state.
 func (e *Executor) Reconciler(c *state.Cluster) *owned.Reconciler { return &e.memoryOf(c).reconciler }
 
 func (e *Executor) memoryOf(c *state.Cluster) *clusterMemory {

@@ -27,7 +27,7 @@ func (e *Executor) applyMetadata(ctx context.Context, c *state.Cluster, _ steps.
 	for _, list := range []client.ObjectList{
 		&corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.SecretList{}, &corev1.PodList{},
 	} {
-		// They are only looked at, and those with keys are large.
+		// The objects are not copied, because they are only read here, and the Secrets with keys are large.
 		if err := w.List(ctx, list, client.InNamespace(w.cluster.Namespace), client.MatchingLabels{
 			metadata.LabelCluster: w.cluster.Name, metadata.ManagedByLabel: metadata.ManagedBy,
 		}, client.UnsafeDisableDeepCopy); err != nil {
@@ -54,8 +54,8 @@ func (e *Executor) changeMetadata(ctx context.Context, c *state.Cluster, obj cli
 	return err
 }
 
-// lacksMetadata reports whether the object is the cluster's, and not as withMetadata makes it. Secrets of cert-manager
-// have their metadata from their Certificates.
+// lacksMetadata reports whether the object belongs to the cluster, and has other labels or annotations than
+// withMetadata would give it. Secrets of cert-manager have their metadata from their Certificates.
 func lacksMetadata(c *state.Cluster, obj client.Object) bool {
 	owner, component := metav1.GetControllerOf(obj), obj.GetLabels()[metadata.ComponentLabel]
 	if (owner != nil && owner.UID != c.Object.UID) || obj.GetDeletionTimestamp() != nil {

@@ -18,18 +18,20 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyOwners makes the EtcdCluster the owner of its volumes and records, or removes the owner, as reclaimPolicy says.
+// applyOwners makes the EtcdCluster the owner of its PVCs and of the ConfigMaps that describe them, or removes the
+// owner, as reclaimPolicy says.
 func applyOwners(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyOwners) error {
 	set := func(ctx context.Context, w *writer, owned bool) error { return setOwners(ctx, w, c, owned) }
 	if !s.Owned {
 		return set(ctx, w, false)
 	}
-	return own(ctx, w, mayOwn, set)
+	return takeOwnership(ctx, w, checkOwnsData, set)
 }
 
-// own makes the EtcdCluster the owner of data. If the EtcdCluster was deleted with --cascade=orphan meanwhile, the
+// takeOwnership adds the EtcdCluster's owner reference to objects that hold data, by calling set. It calls may before
+// and afterward to check that this is allowed. If the EtcdCluster was deleted with --cascade=orphan meanwhile, the
 // references are taken back at once: Kubernetes would delete the data because of them.
-func own(
+func takeOwnership(
 	ctx context.Context, w *writer, may func(context.Context, *writer) error,
 	set func(ctx context.Context, w *writer, owned bool) error,
 ) error {
@@ -37,16 +39,17 @@ func own(
 	if err == nil {
 		err = set(ctx, w, true)
 	}
-	ctx, cancel := answered(ctx) // a reference may have been written although the time was over
+	ctx, cancel := withAnswerTimeout(ctx) // a reference may have been written although the time was over
 	defer cancel()
 	if gone := may(ctx, w); gone != nil {
-		return errors.Join(gone, err, untilDone(ctx, func() error { return set(ctx, w.uncached(), false) }))
+		return errors.Join(gone, err, retryOnError(ctx, func() error { return set(ctx, w.uncached(), false) }))
 	}
 	return err
 }
 
-// untilDone tries several times, because no later reconcile would do it for an EtcdCluster that is gone.
-func untilDone(ctx context.Context, do func() error) error {
+// retryOnError calls do until it succeeds, for a few attempts, because no later reconcile would retry for an
+// EtcdCluster that is gone.
+func retryOnError(ctx context.Context, do func() error) error {
 	again := func(error) bool { return ctx.Err() == nil }
 	return retry.OnError(retry.DefaultBackoff, again, do)
 }
@@ -69,7 +72,8 @@ func (c uncachedClient) Get(
 	return c.live.Get(ctx, key, into, o...)
 }
 
-// setOwners changes the objects in sequence. A failure does not block the others.
+// setOwners adds or removes the EtcdCluster's owner reference on its PVCs and on the ConfigMaps that describe them, one
+// after another. A failure does not block the others.
 func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) error {
 	volumes := slices.Clone(c.Leftovers.Volumes)
 	for _, m := range c.Members {
@@ -81,7 +85,7 @@ func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) err
 		if !owned {
 			return nil
 		}
-		return mayOwn(ctx, w)
+		return checkOwnsData(ctx, w)
 	}
 	var errs []error
 	for _, v := range volumes {
@@ -118,9 +122,9 @@ func recordsOf(c *state.Cluster) []*corev1.ConfigMap {
 	return all
 }
 
-// mayOwn returns an error unless the EtcdCluster exists and wants to own its data. It is read live: because of a
-// reference to an owner that is gone, Kubernetes would delete the data.
-func mayOwn(ctx context.Context, w *writer) error {
+// checkOwnsData returns an error unless the EtcdCluster exists and wants to own its data. The EtcdCluster is read live,
+// because Kubernetes would delete data that refers to an owner that is gone.
+func checkOwnsData(ctx context.Context, w *writer) error {
 	live, err := liveOwner(ctx, w)
 	if err != nil {
 		return err
@@ -132,22 +136,23 @@ func mayOwn(ctx context.Context, w *writer) error {
 }
 
 // mayTakeOwnership returns an error unless an object that is about to be written has an owner already, or the
-// EtcdCluster still exists. Because of a reference to an owner that is gone, Kubernetes would delete the object. That
-// is how an operator could destroy the CAs of a successor, if it has not seen yet that the EtcdCluster was deleted with
+// EtcdCluster still exists. Kubernetes would delete an object that refers to an owner that is gone. That is how an
+// operator could destroy the CAs of a successor, if it has not seen yet that the EtcdCluster was deleted with
 // --cascade=orphan and created again.
 func (w *writer) mayTakeOwnership(ctx context.Context, seen client.Object) error {
 	if metav1.GetControllerOf(seen) != nil {
 		return nil
 	}
-	return ownerLives(ctx, w)
+	return checkOwnerExists(ctx, w)
 }
 
-func ownerLives(ctx context.Context, w *writer) error {
+func checkOwnerExists(ctx context.Context, w *writer) error {
 	_, err := liveOwner(ctx, w)
 	return err
 }
 
-// liveOwner is the EtcdCluster as the API server has it, if it is still the same and not being deleted.
+// liveOwner reads the EtcdCluster from the API server. It returns an error if the EtcdCluster was recreated or is being
+// deleted.
 func liveOwner(ctx context.Context, w *writer) (*v1alpha1.EtcdCluster, error) {
 	var live v1alpha1.EtcdCluster
 	if err := w.live.Get(ctx, w.key(), &live); err != nil {

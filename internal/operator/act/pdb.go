@@ -30,8 +30,9 @@ func applyPDB(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDis
 	return w.apply(ctx, network.PDB(w.cluster, minAvailable))
 }
 
-// minAvailable is what was planned. A PDB that is created or lowered is at least a majority of the voters' Pods, read
-// live: an eviction also counts the Pod of a removed voter, which a cache that is behind may not show.
+// minAvailable returns the value to write to the PDB, which is normally the planned one. If the PDB is created or
+// lowered, the value is at least a majority of the voters' Pods. Those are read live, because an eviction also counts
+// the Pod of a removed voter, which a stale cache may not show.
 func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int) (int, error) {
 	var seen policyv1.PodDisruptionBudget
 	err := w.Get(ctx, clientKey(w.cluster.Namespace, metadata.PDBName(w.cluster.Name)), &seen)

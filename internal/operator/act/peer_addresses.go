@@ -16,7 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// Stable peer addresses are tried again after these times, or after an edit of the spec.
+// After a failure or a rejection, the operator tries again to create the stable peer addresses after these times, or
+// after an edit of the spec.
 const (
 	afterFailure = time.Minute
 	afterRefusal = time.Hour
@@ -26,7 +27,8 @@ const (
 // the ResourceQuota admission plugin).
 var noRoomForService = regexp.MustCompile(`allocate a serviceIP|exceeded quota: .* limited: \S*services=`)
 
-// failedAddresses is why the stable peer addresses could not be kept. After a refusal, they are removed.
+// failedAddresses records why the Services and the EndpointSlice for stable peer addresses could not be written, and
+// when to try again. After a lasting rejection (refused), those objects are removed.
 type failedAddresses struct {
 	cause      string
 	refused    bool
@@ -36,7 +38,8 @@ type failedAddresses struct {
 	existing int
 }
 
-// waits reports whether the next attempt must wait. One that failed halfway, as with a slow API server, continues.
+// waits reports whether the next attempt must wait. An attempt that created some addresses before it failed, as with a
+// slow API server, continues at once.
 func (f failedAddresses) waits(c *state.Cluster) bool {
 	return c.Now.Before(f.retry) && f.generation == c.Object.Generation &&
 		(f.refused || len(c.PeerAddresses) <= f.existing)
@@ -45,7 +48,8 @@ func (f failedAddresses) waits(c *state.Cluster) bool {
 // WhyNoPeerAddresses returns the error that keeps the cluster from having stable peer addresses; empty if none does.
 func (e *Executor) WhyNoPeerAddresses(c *state.Cluster) string { return e.memoryOf(c).addresses.cause }
 
-// applyPeerAddresses never fails the reconcile, because members work without these objects.
+// applyPeerAddresses maintains the Services and the EndpointSlice that give the members stable peer addresses. It never
+// fails the reconcile, because members work without these objects.
 func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s steps.ApplyPeerAddresses) error {
 	mem := e.memoryOf(c)
 	fail := func(err error, refused bool, wait time.Duration) {
@@ -69,7 +73,7 @@ func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s s
 	case later:
 		return err
 	case waits:
-	case persists(ofSlice) && !webhookDown(ofSlice):
+	case isLastingRejection(ofSlice) && !webhookDown(ofSlice):
 		fail(ofSlice, true, afterRefusal)
 	case err != nil:
 		fail(err, false, afterFailure)

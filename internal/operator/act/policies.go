@@ -10,9 +10,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// adviseRestart adds a second way out to an error, which may be nil, about a Pod that can no longer be updated: a new
-// Pod has the policy's change from the start. An ephemeral member cannot be replaced without an update of its Pod.
-// The operator recreates no Pod by itself, because the update may only be about a label.
+// adviseRestart extends the advice in an error that says that a Pod can no longer be updated, because an admission
+// policy changes it. The added advice is to restart the member, because a new Pod has the policy's change from the
+// start. Any other error, or nil, is returned unchanged. An ephemeral member gets no such advice, because it cannot be
+// replaced without an update of its Pod. The operator recreates no Pod by itself, because the update may only be about
+// a label.
 func adviseRestart(c *state.Cluster, err error) error {
 	if err == nil || c.Ephemeral() {
 		return err

@@ -12,7 +12,8 @@ import (
 )
 
 // Prefetcher speeds up live observations. An observation sends about twenty sequential requests to the API server,
-// mostly the same as in the cluster's previous observation, so those are all sent at the start.
+// mostly the same as in the cluster's previous observation, so the Prefetcher sends the previous requests in parallel
+// at the start.
 type Prefetcher struct {
 	// Go runs a function in the background.
 	Go func(func())
@@ -20,9 +21,9 @@ type Prefetcher struct {
 	questions memory.PerCluster[[]question]
 }
 
-// question is a Get or a List.
+// question is a Get or List request to the API server that can be sent again.
 type question struct {
-	// text is the same for equal questions.
+	// text identifies the request: equal requests have the same text.
 	text string
 	ask  func(context.Context, client.Reader) answer
 }
@@ -40,7 +41,8 @@ type reader struct {
 	asked []question
 }
 
-// reader begins an observation. A nil Prefetcher prefetches nothing.
+// reader returns the reader for one live observation, and sends the requests of the cluster's previous observation in
+// the background. A nil Prefetcher prefetches nothing.
 func (p *Prefetcher) reader(ctx context.Context, cluster string, live client.Reader) *reader {
 	r := &reader{Reader: live, early: map[string]<-chan answer{}}
 	if p == nil {
@@ -54,7 +56,7 @@ func (p *Prefetcher) reader(ctx context.Context, cluster string, live client.Rea
 	return r
 }
 
-// learn concludes an observation, so that its requests are made again next time.
+// learn remembers the requests of a finished observation, so that they are prefetched for the cluster's next one.
 func (p *Prefetcher) learn(cluster string, r *reader) {
 	if p != nil {
 		p.questions.Keep(cluster, r.asked)
@@ -68,7 +70,7 @@ func (p *Prefetcher) forget(cluster string) {
 }
 
 func (r *reader) Get(ctx context.Context, key client.ObjectKey, into client.Object, options ...client.GetOption) error {
-	empty := maker(into)
+	empty := newFuncFor(into)
 	return r.answer(ctx, into, question{
 		text: fmt.Sprintf("get %T %s %v", into, key, options),
 		ask: func(ctx context.Context, live client.Reader) answer {
@@ -83,7 +85,7 @@ func (r *reader) List(ctx context.Context, into client.ObjectList, options ...cl
 	if o.Limit > 0 || o.Continue != "" {
 		return r.Reader.List(ctx, into, options...)
 	}
-	empty := maker(into)
+	empty := newFuncFor(into)
 	return r.answer(ctx, into, question{
 		text: fmt.Sprintf("list %T %s %v", into, o.Namespace, o.AsListOptions()),
 		ask: func(ctx context.Context, live client.Reader) answer {
@@ -93,7 +95,8 @@ func (r *reader) List(ctx context.Context, into client.ObjectList, options ...cl
 	})
 }
 
-// answer returns the early answer, if there is one, only once. A caller that asks again needs the current state.
+// answer copies the response to q into the object. A prefetched response is used only once, because a caller that asks
+// again needs the current state.
 func (r *reader) answer(ctx context.Context, into runtime.Object, q question) error {
 	r.asked = append(r.asked, q)
 	early, found := r.early[q.text]
@@ -108,8 +111,9 @@ func (r *reader) answer(ctx context.Context, into runtime.Object, q question) er
 	return a.err
 }
 
-// maker makes objects of the same type. It does not keep the object itself, which may hold secrets.
-func maker[T runtime.Object](like T) func() T {
+// newFuncFor returns a function that creates empty objects of the same type as like. It keeps no reference to like,
+// which may hold secrets.
+func newFuncFor[T runtime.Object](like T) func() T {
 	t := reflect.TypeOf(like).Elem()
 	return func() T { return reflect.New(t).Interface().(T) }
 }

@@ -89,8 +89,8 @@ func recordRetired(ctx context.Context, w *writer, _ *state.Cluster, s steps.Rec
 	return nil
 }
 
-// seal records that the member ran, on its volume first. Every Pod that is created for it from then on is sealed from
-// the start.
+// seal records that a member has started with its data: first on its PVC, if it has one, and then on its Pod. From then
+// on the member is sealed, in every later Pod too: it refuses to start on an empty volume.
 func seal(ctx context.Context, w *writer, _ *state.Cluster, s steps.Seal) error {
 	if s.Volume == "" {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
@@ -112,7 +112,7 @@ func seal(ctx context.Context, w *writer, _ *state.Cluster, s steps.Seal) error 
 
 // setPodOwner makes the EtcdCluster own the Pod, and with it the data of an ephemeral member.
 func setPodOwner(ctx context.Context, w *writer, _ *state.Cluster, s steps.Adopt) error {
-	return own(ctx, w, ownerLives, func(ctx context.Context, w *writer, owned bool) error {
+	return takeOwnership(ctx, w, checkOwnerExists, func(ctx context.Context, w *writer, owned bool) error {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { metadata.SetOwner(p, w.cluster, owned) })
 	})
 }

@@ -24,8 +24,8 @@ type refusedChange struct {
 	first, last time.Time
 }
 
-// lasts records a refusal, and reports whether the step has been refused for reportRefusalAfter. The count restarts
-// after a pause of that length.
+// lasts records a refusal, and reports whether the step has been refused for reportRefusalAfter. The time starts again
+// if no refusal was recorded for that long.
 func (r *refusedChange) lasts(step string, now time.Time) bool {
 	if r.step != step || now.Sub(r.last) >= reportRefusalAfter {
 		r.step, r.first = step, now
@@ -34,7 +34,7 @@ func (r *refusedChange) lasts(step string, now time.Time) bool {
 	return now.Sub(r.first) >= reportRefusalAfter
 }
 
-// refusedForNow reports whether etcd answered "later".
+// refusedForNow reports whether etcd rejected a membership change only for now, so that a retry may succeed.
 func refusedForNow(err error) bool {
 	return errors.Is(err, etcd.ErrLater) || errors.Is(err, etcd.ErrTooManyLearners)
 }

@@ -11,7 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// recordRemoval makes the record of a removal, and returns what is left to do: the live state must ask for just that.
+// recordRemoval marks the member that a RemoveMember step is about to remove as retiring, on its PVC or Pod. It returns
+// the step without that part, which is the step that the live confirmation must then plan. Any other step is returned
+// unchanged.
 func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step steps.Step) (steps.Step, error) {
 	s, removes := step.(steps.RemoveMember)
 	if !removes || s.Record == (steps.Retire{}) {
@@ -24,18 +26,20 @@ func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step ste
 
 func (e *Executor) removeMember(ctx context.Context, c *state.Cluster, s steps.RemoveMember) error {
 	send := func(asked etcd.Client) error { return e.sendRemoval(ctx, c, asked, s) }
-	if err := e.membership(ctx, c, s, send); err != nil {
+	if err := e.changeMembership(ctx, c, s, send); err != nil {
 		return err
 	}
 	deleteRemovedPod(ctx, e.writer(c), c, s.ID)
 	return nil
 }
 
-// sendRemoval asks the followers if the leader keeps refusing a removal.
+// sendRemoval asks etcd to remove a member. If the request keeps being rejected as "not now", it is sent to the
+// followers instead.
 //
 // Invariant: the live observation has proven a healthy majority without the member. The follower also makes the
 // leader's check, that it has been connected to such a majority for 5 s. etcd skips that if it counts the leaving
-// member as disconnected (server/etcdserver/server.go, mayRemoveMember), so a follower that does is not asked.
+// member as disconnected (server/etcdserver/server.go, mayRemoveMember), so a follower that is not connected to the
+// leaving member is not asked.
 func (e *Executor) sendRemoval(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.RemoveMember) error {
 	answer := asked.Remove(ctx, s.ID)
 	if !refusedForNow(answer) || !e.memoryOf(c).refusedChange.lasts(s.String(), c.Now) {
@@ -44,16 +48,16 @@ func (e *Executor) sendRemoval(ctx context.Context, c *state.Cluster, asked etcd
 	e.Observer.AddLinks(ctx, c)
 	connected := slices.DeleteFunc(healthyFollowers(c), func(m state.Member) bool { return !m.Links[s.ID] })
 	return e.askOthers(c, answer, connected, func(follower etcd.Client) error {
-		if err := e.sameList(ctx, c, follower); err != nil {
+		if err := e.checkMemberList(ctx, c, follower); err != nil {
 			return err
 		}
 		return follower.Remove(ctx, s.ID)
 	})
 }
 
-// deleteRemovedPod retires the volume of a member that was just removed, then deletes its Pod. Invariant: etcd has
-// confirmed the removal, so raft never lets it vote again. A failure is not the removal's: what is left here, the next
-// decision sees and does (finishRemoval).
+// deleteRemovedPod marks the PVC of a member that was just removed as retired, so that it is never started again, and
+// then deletes the member's Pod. Invariant: etcd has confirmed the removal, so raft never lets the member vote again. A
+// failure here does not fail the removal: the next plan sees what is left, and cleans it up (finishRemoval).
 func deleteRemovedPod(ctx context.Context, w *writer, c *state.Cluster, removed uint64) {
 	m := c.MemberByID(removed)
 	var err error

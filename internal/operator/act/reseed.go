@@ -47,8 +47,8 @@ func inspect(ctx context.Context, w *writer, c *state.Cluster, pod *corev1.Pod, 
 	return err
 }
 
-// beginRecovery records consent, plan and evidence in an object that it creates exclusively: when two operators try,
-// one wins.
+// beginRecovery creates the recovery ConfigMap, which records the user's approval, the plan and the findings that it
+// rests on. The creation is exclusive: when two operators try, one wins.
 func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.BeginRecovery) error {
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
@@ -56,7 +56,7 @@ func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.
 	if err := e.dryRunNewVolume(ctx, c, s); err != nil {
 		return err
 	}
-	// A later generation, as after any restarted bootstrap.
+	// The new cluster gets the next bootstrap generation, as after any restarted bootstrap.
 	generation := c.Latch.Generation + 1
 	record, err := records.ReseedRecord(c.Object, state.Reseed{
 		Loss: s.Loss, Restore: s.Restore, Confirmed: s.Confirmed,
@@ -70,8 +70,9 @@ func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.
 }
 
 // dryRunNewVolume checks that Kubernetes accepts the first PVC of a recovery.
-// Invariant: no survivor is stopped for a PVC that is known to be rejected. A restore stops nothing before it has its
-// data, and for a second source the survivors have stopped already.
+// Invariant: no surviving member is stopped for a PVC that is known to be rejected. The check is skipped for a restore,
+// which stops nothing before it has its data, and when a recovery changes to another source, because the members have
+// stopped already.
 func (e *Executor) dryRunNewVolume(ctx context.Context, c *state.Cluster, s steps.BeginRecovery) error {
 	if s.Restore != nil || s.Loss.InsteadOf != "" || c.Ephemeral() {
 		return nil
@@ -87,7 +88,8 @@ func (e *Executor) dryRunNewVolume(ctx context.Context, c *state.Cluster, s step
 		"the recovery cannot begin, because Kubernetes rejects its new PVC: "+p.Message, "No member has been stopped")}}
 }
 
-// salvage creates the volume of the new cluster, unless a former attempt did, and the Pod that fills it.
+// salvage creates the first PVC of the new cluster in a restore, recovery or takeover, unless an earlier attempt has.
+// It then creates the Pod that fills the PVC with the data.
 func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) error {
 	r := c.ActiveReseed()
 	if r == nil {
@@ -143,7 +145,8 @@ func deleteHelper(ctx context.Context, w *writer, _ *state.Cluster, s steps.Dele
 	return w.remove(ctx, pod)
 }
 
-// holdVolume creates the holder, unless a quota or a policy refuses it. That only costs time, so it is no failure.
+// holdVolume creates a Pod that keeps the new volume attached to its node until the member starts. If a quota or a
+// policy rejects that Pod, the member only starts later, so that is not an error.
 func holdVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.HoldVolume) error {
 	err := w.create(ctx, jobs.HolderPod(c, s.Volume, s.Node, s.Lock))
 	if rejected(err) {
@@ -153,8 +156,9 @@ func holdVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.HoldVo
 	return err
 }
 
-// switchCluster replaces the lost cluster's latch with the new cluster's, at the resource version that was observed
-// live. If the new cluster is empty, clients are cut off first.
+// switchCluster makes the new cluster of a restore, recovery or takeover the current one. It rewrites the latch, the
+// ConfigMap with the cluster's identity, at the resource version that was observed live. If the new cluster is empty,
+// clients are cut off first.
 func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.SwitchCluster) error {
 	r := c.ActiveReseed()
 	if r == nil {
@@ -176,8 +180,8 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.Swi
 }
 
 // closeClientServices makes the client Services select no Pod, and keeps their addresses. An empty cluster whose
-// bootstrap fails is bootstrapped again, so no client may write to it before it has formed. Then applyServices opens
-// the Services again.
+// bootstrap fails is bootstrapped again, so no client may write to it before it has had a quorum. Then applyServices
+// opens the Services again.
 func closeClientServices(ctx context.Context, w *writer) error {
 	var list corev1.ServiceList
 	if err := w.live.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
@@ -197,8 +201,9 @@ func closeClientServices(ctx context.Context, w *writer) error {
 	return nil
 }
 
-// keepsForClients reports whether applyServices keeps this Service for clients, or takes it over from a predecessor,
-// and so opens it again. A user's own copy has another name.
+// keepsForClients reports whether this is a client Service that applyServices maintains, or adopts from an earlier
+// EtcdCluster of the same name. Only such a Service may be closed, because applyServices opens it again. A copy that
+// the user has made has another name.
 func (w *writer) keepsForClients(svc *corev1.Service) bool {
 	switch {
 	case svc.Name == metadata.PeerServiceName(w.cluster.Name),

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// liftTimeout bounds the call that lifts a fence.
+// liftTimeout bounds the call that lifts the fence of a takeover, so that the source etcd accepts writes again.
 const liftTimeout = 10 * time.Second
 
 func beginTakeOver(ctx context.Context, w *writer, c *state.Cluster, s steps.BeginTakeOver) error {
@@ -40,7 +40,8 @@ func cancelTakeOver(ctx context.Context, w *writer, c *state.Cluster, s steps.Ca
 
 func (e *Executor) liftFence(ctx context.Context, c *state.Cluster, s steps.LiftFence) error {
 	if r := c.Takeover(); r != nil && s.Intact && !r.Takeover.Intact {
-		// Lifting the fence destroys the proof, so that waits for the next reconcile.
+		// Lifting the fence destroys the proof that the source is intact. So the proof is recorded now, and the next
+		// reconcile lifts the fence.
 		return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Intact = true })
 	}
 	if err := e.lift(ctx, c); err != nil {
@@ -62,8 +63,8 @@ func (e *Executor) resumeSource(ctx context.Context, c *state.Cluster, _ steps.R
 	return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Resumed = true })
 }
 
-// pauseStart is the earliest known time of the fence. The Pod's own time comes from its node's clock, so it only counts
-// if it is plausible.
+// pauseStart returns the earliest known time at which the source etcd stopped accepting writes. The time that the
+// copying Pod reports comes from its node's clock, so it counts as no earlier than the Pod's creation.
 func pauseStart(c *state.Cluster, r *state.Reseed, copied podresult.SourceReport) time.Time {
 	start := r.Takeover.FencedAt
 	if start.IsZero() {
@@ -96,7 +97,8 @@ func (e *Executor) lift(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// changeTakeover changes the record only if it is still as it was observed.
+// changeTakeover applies change to the takeover's record in the recovery ConfigMap, but only if the ConfigMap has not
+// changed since it was observed.
 func changeTakeover(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Takeover)) error {
 	r := c.Takeover()
 	if r == nil {

@@ -13,8 +13,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// dryRun returns why Kubernetes does not accept one of the objects; empty if it accepts all of them.
-func (e *Executor) dryRun(ctx context.Context, c *state.Cluster, d plan.TakeoverObjects) string {
+// dryRunTakeover creates, as a dry run, the objects that a takeover will need. It returns why Kubernetes rejects one of
+// them; empty if it accepts all of them.
+func (e *Executor) dryRunTakeover(ctx context.Context, c *state.Cluster, d plan.TakeoverObjects) string {
 	for _, obj := range objectsOf(c, d) {
 		err := e.Client.Create(ctx, obj, client.DryRunAll)
 		_, isPod := obj.(*corev1.Pod)

@@ -62,8 +62,9 @@ func (e *Executor) resizeVolumes(ctx context.Context, c *state.Cluster, s steps.
 	return errors.Join(errs...)
 }
 
-// lastExit is when the container on the PVC's volume last exited, or now if that is later. Its kubelet's clock may be
-// ahead. If the container appeared to exit after the volume had grown, the volume would keep growing.
+// lastExit returns the time to record for the growth of the PVC named target: now, or the last exit of the container
+// that uses the PVC if that is later, because the kubelet's clock may be ahead. If the container appeared to exit after
+// the volume had grown, the volume would keep growing.
 func lastExit(c *state.Cluster, target string, now time.Time) time.Time {
 	for _, m := range c.Members {
 		if on := m.Volume != nil && m.Volume.Name == target && m.Pod != nil; on && m.Pod.LastExit != nil &&
@@ -101,7 +102,7 @@ func growthRefused(c *state.Cluster, s steps.ResizeVolumes, target steps.PVC, ca
 	return &RefusedError{Step: s, Problems: reasons.Problems{reasons.GrowthRefused.With(about).Do(advice).Blocking()}}
 }
 
-// reasonOf is what the API server says, without what the operator was about to do.
+// reasonOf returns the API server's own message, without the context that the operator has wrapped around the error.
 func reasonOf(err error) string {
 	var status apierrors.APIStatus
 	if errors.As(err, &status) {

@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/owned"
 )
 
-// writer writes for one cluster, and remembers every write until the cache shows it.
+// writer writes the Kubernetes objects of one cluster, and remembers every write until the cache shows it.
 type writer struct {
 	client.Client
 	live       client.Reader
@@ -57,7 +57,7 @@ func (w *writer) change(ctx context.Context, obj client.Object, uid types.UID, m
 	key := client.ObjectKeyFromObject(obj)
 	err := w.Get(ctx, key, obj)
 	if apierrors.IsNotFound(err) {
-		// It may have lost the label by which the cache selects.
+		// The object may have lost the label by which the cache selects.
 		err = w.live.Get(ctx, key, obj)
 	}
 	if err != nil {
@@ -87,7 +87,7 @@ func (w *writer) update(ctx context.Context, obj client.Object) error {
 	return nil
 }
 
-// remove deletes exactly this object, and only if it is as it was seen.
+// remove deletes exactly this object, and only if its UID and its resource version, if set, still match.
 func (w *writer) remove(ctx context.Context, obj client.Object, opts ...client.DeleteOption) error {
 	uid, version := obj.GetUID(), obj.GetResourceVersion()
 	pre := metav1.Preconditions{UID: &uid}
@@ -102,7 +102,7 @@ func (w *writer) remove(ctx context.Context, obj client.Object, opts ...client.D
 	return nil
 }
 
-// apply creates an object that the cluster owns, or keeps it as desired.
+// apply creates an object that the cluster owns, or updates the existing object to match desired.
 func (w *writer) apply(ctx context.Context, desired client.Object) error {
 	owned.Record(desired)
 	key := client.ObjectKeyFromObject(desired)
@@ -111,7 +111,7 @@ func (w *writer) apply(ctx context.Context, desired client.Object) error {
 	if apierrors.IsNotFound(err) {
 		// The cache selects by label, so it does not contain a foreign object of this name.
 		err = w.live.Get(ctx, key, seen)
-		if err == nil && w.cached(seen) {
+		if err == nil && w.belongsInCache(seen) {
 			return fmt.Errorf("%s is not in the cache yet: %w", describe(desired), errChanged)
 		}
 	}
@@ -121,14 +121,15 @@ func (w *writer) apply(ctx context.Context, desired client.Object) error {
 	case err != nil:
 		return fmt.Errorf("read %s: %w", describe(desired), err)
 	case metav1.GetControllerOf(seen) == nil && seen.GetLabels()[metadata.LabelCluster] == w.cluster.Name:
-		// A predecessor was deleted with --cascade=orphan and left it. Keeping it makes it this cluster's.
+		// An earlier EtcdCluster of this name was deleted with --cascade=orphan and left the object. The update below makes
+		// this cluster its owner.
 		if err := w.mayTakeOwnership(ctx, seen); err != nil {
 			return err
 		}
 	case !metav1.IsControlledBy(seen, w.cluster):
 		return belongsToOther(describe(desired))
 	case seen.GetDeletionTimestamp() != nil:
-		return awaitEnd(desired)
+		return beingDeletedError(desired)
 	}
 	// Another operator may have raised a PDB that this one's cache does not show yet: that gives a conflict.
 	reverted, err := w.reconciler.Keep(seen, desired, w.store(ctx))
@@ -138,7 +139,7 @@ func (w *writer) apply(ctx context.Context, desired client.Object) error {
 	return err
 }
 
-// store writes an object unless it has changed since it was read.
+// store returns a function that writes an object unless it has changed since it was read.
 func (w *writer) store(ctx context.Context) owned.Write {
 	return func(live, wanted client.Object) error {
 		if _, secret := wanted.(*corev1.Secret); secret { // which the operator may update, and not patch
@@ -154,14 +155,15 @@ func (w *writer) store(ctx context.Context) owned.Write {
 	}
 }
 
-// cached reports whether an up-to-date cache would hold the object. If it was missing there, the plan relied on an
-// older view.
-func (w *writer) cached(o client.Object) bool {
+// belongsInCache reports whether an up-to-date cache would hold the object. If the cache lacks such an object, the plan
+// relied on stale data.
+func (w *writer) belongsInCache(o client.Object) bool {
 	return o.GetLabels()[metadata.LabelCluster] == w.cluster.Name && metav1.IsControlledBy(o, w.cluster)
 }
 
-// recreate creates a missing object. A cluster that serves as specified had its client Service, peer Service and
-// PodDisruptionBudget before, so someone has deleted it.
+// recreate creates a missing object. If the cluster was Ready for the current spec, its client Service, peer Service
+// and PodDisruptionBudget existed before. Recreating one of these is therefore reported as reverting someone else's
+// deletion.
 func (w *writer) recreate(ctx context.Context, desired client.Object) error {
 	c := w.cluster
 	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)

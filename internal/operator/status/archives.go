@@ -12,20 +12,21 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// lastArchive is an EtcdArchive of the cluster, or else the last one that it had, unless that was deleted on purpose.
+// lastArchive returns status.archive: the name of one of the cluster's EtcdArchives. If there is none, the name from
+// the previous status stays, unless an annotation says that the archive was deleted on purpose.
 func lastArchive(c *state.Cluster) *string {
 	for _, name := range slices.Sorted(maps.Keys(c.Archives)) {
 		if c.Archives[name] == c.Object.Name {
 			return &name
 		}
 	}
-	if last := c.Object.Status.Archive; last != nil && !retired(c, *last) {
+	if last := c.Object.Status.Archive; last != nil && !isArchiveRetired(c, *last) {
 		return last
 	}
 	return nil
 }
 
-func retired(c *state.Cluster, archive string) bool {
+func isArchiveRetired(c *state.Cluster, archive string) bool {
 	return c.Object.Annotations[v1alpha1.AnnotationRetiredArchive] == archive
 }
 
@@ -42,7 +43,7 @@ func missingArchive(c *state.Cluster) reasons.Problems {
 			return nil
 		}
 		name, effect = ptr.Deref(restore.From.ArchiveName, ""), "spec.restore cannot bring the data back after a disaster"
-		if name == "" || c.Archives[name] != "" || retired(c, name) {
+		if name == "" || c.Archives[name] != "" || isArchiveRetired(c, name) {
 			return nil
 		}
 	}

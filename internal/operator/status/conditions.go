@@ -34,7 +34,7 @@ func clusterConditions(
 		isReady.Reason, progress.Reason = operation, operation
 	}
 	switch {
-	case isReady.Reason == v1alpha1.ReasonPaused && pausedAtRest(c):
+	case isReady.Reason == v1alpha1.ReasonPaused && readyUnlessPaused(c):
 		isReady.Status = metav1.ConditionTrue
 	case namesOutage(isReady, isAvailable):
 		isReady.Reason = v1alpha1.ReasonQuorumLost // its message and Progressing keep the cause
@@ -43,8 +43,8 @@ func clusterConditions(
 	return []metav1.Condition{reasons.ActionRequired(waits), isReady, isAvailable, progress, isDegraded}
 }
 
-// namesOutage reports whether Ready takes its reason from Available. The exceptions are downtime that the user has
-// asked for or approved, and Argo CD reads Paused.
+// namesOutage reports whether Ready should show the reason QuorumLost, as Available does. Ready keeps its own reason
+// for downtime that the user has asked for or approved, and for Paused, which Argo CD's health check reads.
 func namesOutage(ready, available metav1.Condition) bool {
 	return available.Reason == v1alpha1.ReasonQuorumLost && !slices.Contains([]string{
 		v1alpha1.ReasonPaused, v1alpha1.ReasonDeleting, v1alpha1.ReasonRestoring, v1alpha1.ReasonRecovering,
@@ -59,10 +59,11 @@ func ready(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.
 	case d.Step != nil:
 		cond.Reason, cond.Message = d.Activity, DescribeStep(d)
 	case d.Hibernated != "":
-		// These are the rules of kstatus: the cluster is as the spec asks. Available says that it does not serve.
+		// Ready follows the kstatus convention: a hibernated cluster is as the spec asks. Available says that the cluster
+		// does not serve.
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionTrue, v1alpha1.ReasonHibernated, d.Hibernated
 	case !c.Etcd.Serving || !c.AllVotersHealthy():
-		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
+		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, describeUnhealthy(c)
 	default:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonAsSpecified
 		cond.Message = fmt.Sprintf("all %d voters are healthy", c.VoterCount())
@@ -73,9 +74,9 @@ func ready(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.
 	return cond
 }
 
-// pausedAtRest reports whether a paused cluster would be Ready if it were not paused. Then the pause holds nothing
+// readyUnlessPaused reports whether a paused cluster would be Ready if it were not paused. Then the pause holds nothing
 // back, and must not block a pipeline that waits for Ready.
-func pausedAtRest(c *state.Cluster) bool {
+func readyUnlessPaused(c *state.Cluster) bool {
 	resumed := *c
 	resumed.Object = c.Object.DeepCopy()
 	resumed.Object.Spec.Paused = nil
@@ -83,18 +84,18 @@ func pausedAtRest(c *state.Cluster) bool {
 	return ready(&resumed, d, d.Problems.Blockers()).Status == metav1.ConditionTrue
 }
 
-// available is False only if the members are known not to serve. What the spec asks for does not show that: members
-// that the operator cannot reach keep serving, also while they are meant to stop or to start.
+// available returns the Available condition. It is False only if the members are known not to serve. The spec is no
+// proof of that: members that the operator cannot reach keep serving, also while they are meant to stop or to start.
 func available(c *state.Cluster) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown}
 	switch {
 	case c.Etcd.Serving && c.VoterCount() == 1:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonSingleMember
 		cond.Message = "the only member has quorum; no failure is tolerated, and a node drain causes downtime" +
-			withoutClients(c)
+			noClientsWarning(c)
 	case c.Etcd.Serving:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonQuorate
-		cond.Message = "the cluster has quorum" + withoutClients(c)
+		cond.Message = "the cluster has quorum" + noClientsWarning(c)
 	case c.Latch == nil && ptr.Deref(c.Object.Status.ClusterID, "") != "":
 		cond.Reason = v1alpha1.ReasonObservationFailed
 		cond.Message = "ConfigMap " + metadata.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
@@ -103,10 +104,11 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonDefragmenting
 		cond.Message = "the only member is being defragmented, and serves no clients until that has finished"
 	case readsTimeOut(c):
-		cond.Reason, cond.Message = v1alpha1.ReasonOverloaded, overload(c).Message
+		cond.Reason, cond.Message = v1alpha1.ReasonOverloaded, overloadProblem(c).Message
 	case unreachable(c):
 		cond.Reason = v1alpha1.ReasonObservationFailed
-		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
+		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " +
+			describeUnhealthy(c)
 	default:
 		cond.Status = metav1.ConditionFalse
 		cond.Reason, cond.Message = whyUnavailable(c)
@@ -118,7 +120,7 @@ func available(c *state.Cluster) metav1.Condition {
 func whyUnavailable(c *state.Cluster) (reason, message string) {
 	switch starting, first := restores.FirstStart(c); {
 	case !c.Formed():
-		return beforeQuorum(c)
+		return describeBeforeQuorum(c)
 	case c.StoppedForRollBack() && Hibernates(c):
 		return v1alpha1.ReasonHibernated, "the members are stopped for the rollback to the source, and their data is kept"
 	case starting != "" && (starting != v1alpha1.ReasonRestoring || !Hibernates(c)): // restored data may stay asleep
@@ -127,9 +129,9 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and not all volumes are left"
 	case Hibernates(c):
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and their data is kept"
-	case waking(c):
-		return v1alpha1.ReasonWaking, "the members are starting with their data: " + unhealthy(c)
-	case resuming(c):
+	case isWaking(c):
+		return v1alpha1.ReasonWaking, "the members are starting with their data: " + describeUnhealthy(c)
+	case isResuming(c):
 		return v1alpha1.ReasonResuming, "the members are starting with the data on " + restores.ResumesFrom(c)
 	case restores.StopsMembers(c):
 		return v1alpha1.ReasonRestoring,
@@ -142,7 +144,7 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 func whyNoQuorum(c *state.Cluster) string {
 	switch loss := quorumloss.Current(c); {
 	case loss == nil:
-		return "quorum is lost, so clients cannot write: " + unhealthy(c)
+		return "quorum is lost, so clients cannot write: " + describeUnhealthy(c)
 	case loss.Rebound():
 		return "the data came back on other PersistentVolumes, and the cluster needs a recovery to use it: " +
 			"status.quorumLoss shows the plan"
@@ -163,9 +165,9 @@ func defragmentsAlone(c *state.Cluster) bool {
 	return len(voters) == 1 && voters[0].Defragmentation.Running
 }
 
-// withoutClients warns about a NetworkPolicy without clients, which may be a mistake: charts render networkPolicy: {}
+// noClientsWarning warns about a NetworkPolicy without clients, which may be a mistake: charts render networkPolicy: {}
 // for an unset value.
-func withoutClients(c *state.Cluster) string {
+func noClientsWarning(c *state.Cluster) string {
 	if p := c.Object.Spec.NetworkPolicy; p == nil || len(p.Clients) > 0 {
 		return ""
 	}
@@ -185,8 +187,8 @@ func unreachable(c *state.Cluster) bool {
 	return maybe >= quorum.Majority(max(knownVoters(c), c.VoterCount()))
 }
 
-// overload reports that reads time out, and what the members show.
-func overload(c *state.Cluster) reasons.Problem {
+// overloadProblem returns the problem that reads time out, with a description of the unhealthy voters.
+func overloadProblem(c *state.Cluster) reasons.Problem {
 	return reasons.ReadsTimeOut.With(cmp.Or(c.UnhealthyVoters(), "the members respond, but too slowly"))
 }
 
@@ -207,7 +209,8 @@ func quorumUnknown(c *state.Cluster) bool {
 	return c.Latch != nil && available(c).Status == metav1.ConditionUnknown
 }
 
-// progressing reports the step or the blockers, and then the notes. A mere recommendation does not make it True.
+// progressing returns the Progressing condition. Its message has the next step or the blockers, and then the notes. A
+// mere recommendation does not make the condition True.
 func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}
 	blockers, notes := problems.Blockers(), problems.Notes()
@@ -245,18 +248,18 @@ func noticesAsNotes(problems reasons.Problems) reasons.Problems {
 	return notes
 }
 
-// degraded reports unplanned failures. A member that restarts or leaves as planned does not count, unless it takes too
-// long or needs an administrator.
+// degraded returns the Degraded condition, which reports unplanned failures. A member that restarts or leaves as
+// planned does not count, unless it takes too long or needs an administrator.
 func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, waits []v1alpha1.Wait) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue}
-	planned := allReturn(c, d, waits)
+	planned := onlyRestarting(c, d, waits)
 	for _, b := range blockers {
 		if reasons.Of(b.Reason).Degrades && (b.Reason != v1alpha1.ReasonQuorumLost || !planned) {
 			cond.Reason, cond.Message = b.Reason, b.Text()
 			return cond
 		}
 	}
-	if Hibernates(c) || waking(c) || resuming(c) || stoppedForRestore(c, waits) {
+	if Hibernates(c) || isWaking(c) || isResuming(c) || stoppedForRestore(c, waits) {
 		return degradedWhileStopped(c, d)
 	}
 	failed := func(m state.Member) bool { return m.Health == state.Unhealthy }
@@ -267,7 +270,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 	// A member that failed soon after its start looks like one that is still restarting.
 	already := meta.IsStatusConditionTrue(c.Object.Status.Conditions, v1alpha1.ConditionDegraded)
 	if c.Formed() && unhealthyBeyondSlow(c) && (!planned || already) {
-		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
+		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, describeUnhealthy(c)
 		return cond
 	}
 	if voterMissing(c) {
@@ -284,9 +287,9 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 	cond.Message = "all voting members are healthy"
 	switch {
 	case !c.Formed():
-		cond.Reason, cond.Message = beforeQuorum(c)
+		cond.Reason, cond.Message = describeBeforeQuorum(c)
 	case !c.AllVotersHealthy():
-		cond.Message = "within the time allowed for a restart: " + unhealthy(c)
+		cond.Message = "within the time allowed for a restart: " + describeUnhealthy(c)
 	}
 	return cond
 }
@@ -297,7 +300,8 @@ func stoppedForRestore(c *state.Cluster, waits []v1alpha1.Wait) bool {
 		!slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return needsAction(m, waits) })
 }
 
-// degradedWhileStopped is True only for a lost volume, because the members are not expected to run.
+// degradedWhileStopped returns the Degraded condition of a cluster whose members are stopped on purpose, or are
+// starting again. It is True only for a lost volume, because the members are not expected to run.
 func degradedWhileStopped(c *state.Cluster, d plan.Decision) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded}
 	if d.Hibernated != "" && hasLostVolumes(c) {
@@ -308,15 +312,17 @@ func degradedWhileStopped(c *state.Cluster, d plan.Decision) metav1.Condition {
 	return cond
 }
 
-// unhealthyBeyondSlow reports whether the voters are not all healthy, and an outlier's slowness does not explain that.
+// unhealthyBeyondSlow reports whether a voter is unhealthy for another reason than being much slower than the other
+// voters. It is also true if there is no voter.
 func unhealthyBeyondSlow(c *state.Cluster) bool {
 	return !c.AllVotersHealthy() && (c.VoterCount() == 0 || slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Health != state.Healthy && (!m.Slowness.Outlier || m.Slowness.Recovering)
 	}))
 }
 
-// allReturn reports whether some voters are unhealthy, and all of those are only restarting.
-func allReturn(c *state.Cluster, d plan.Decision, waits []v1alpha1.Wait) bool {
+// onlyRestarting reports whether some voters are unhealthy, and each of them is only restarting: it is expected back,
+// and needs no administrator.
+func onlyRestarting(c *state.Cluster, d plan.Decision, waits []v1alpha1.Wait) bool {
 	return len(c.Members) > 0 && !c.AllVotersHealthy() && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Health != state.Healthy && (!expectedBack(c, d, m) || needsAction(m, waits))
 	})
@@ -329,6 +335,6 @@ func needsAction(m state.Member, waits []v1alpha1.Wait) bool {
 	})
 }
 
-func unhealthy(c *state.Cluster) string {
+func describeUnhealthy(c *state.Cluster) string {
 	return cmp.Or(c.UnhealthyVoters(), "etcd does not respond: "+c.Etcd.Err)
 }

@@ -24,9 +24,10 @@ func stableMessage(message string) string {
 	return state.Truncate(state.StripVarying(message), MaxMessage)
 }
 
-// joinMessages appends the problems to the sentences, without repeating anything. Advice and recommendations are
-// appended if the condition can hold them. Any other single sentence is a mere detail, which only completes another one
-// to a brief message.
+// joinMessages builds a condition's message from the sentences and the problems, without repeating anything. A problem
+// with advice or a recommendation is appended if the message stays within MaxMessage. A problem that is just one
+// sentence is a minor detail: it is appended only after a single sentence, and only if the message stays within
+// briefMessage.
 func joinMessages(sentences []string, problems reasons.Problems) string {
 	for _, p := range problems {
 		message, more := reasons.Join(sentences...), p.Sentences()
@@ -44,7 +45,8 @@ func joinMessages(sentences []string, problems reasons.Problems) string {
 	return reasons.Join(sentences...)
 }
 
-// appendOnce appends a problem's sentences, without what the others have said. Two rules often wait for one thing.
+// appendOnce adds a problem's sentences (more) to a message's sentences (said), without repeating what the message
+// already says. Two rules often wait for the same thing.
 func appendOnce(said, more []string) []string {
 	if len(said) == 0 || len(more) == 0 {
 		return append(said, more...)
@@ -63,7 +65,7 @@ func appendOnce(said, more []string) []string {
 // DescribeStep describes the next step, and adds its reason unless the step already includes it.
 func DescribeStep(d plan.Decision) string { return withReason(d.Step.String(), d.Reason) }
 
-// DescribeDone does the same in the past tense, for the step's event.
+// DescribeDone describes a completed step and its reason in the past tense, for the step's event.
 func DescribeDone(d plan.Decision) string { return withReason(steps.Done(d.Step), d.Reason) }
 
 func withReason(step, reason string) string {

@@ -12,8 +12,9 @@ import (
 )
 
 // voterMissing reports whether the cluster has lost a voter that has not been replaced yet. A cluster that is only
-// growing, after a scale-up or a restore, has lost none. The status remembers the loss, because nothing else of the
-// removed member has to remain. Any other failure can hide a loss there, so it also counts until all voters exist.
+// growing, after a scale-up or a restore, has lost none. The loss is read from the previous status, because the removed
+// member may have left nothing else behind. Degraded shows only one failure at a time, so any Degraded status counts as
+// a loss until all voters exist.
 func voterMissing(c *state.Cluster) bool {
 	before := c.Object.Status
 	if !c.Formed() || c.VoterCount() >= c.Replicas() {

@@ -14,21 +14,24 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 )
 
-// Operations share their steps. A repair removes a member like a scale-down, and adds one like a scale-up, and a
-// rollout starts a Pod like any restart. The rules report those steps, because other rules, events and metrics depend
-// on them. Ready and Progressing name the operation instead.
+// An operation is what the user sees the operator doing, such as a rollout. Operations share their steps. A repair
+// removes a member like a scale-down, and adds one like a scale-up, and a rollout starts a Pod like any restart. The
+// rules report those steps, because other rules, events and metrics depend on them. Ready and Progressing name the
+// operation instead.
 
-// precedence says which of two overlapping operations is named: the one with the lower value.
+// precedence says which of two overlapping operations the conditions name: the one with the lower value.
 type precedence int
 
 const (
-	// noOperation is any reason that is not in the table, such as a problem's. It is never replaced.
+	// noOperation is the precedence of any reason that is not in operations, such as a problem's. Such a reason is never
+	// replaced by an operation's.
 	noOperation precedence = iota
 	replacement
 	rollout
 	scaling
 	housekeeping
-	// sharedStep is named only if no operation is under way.
+	// sharedStep is the precedence of a step that several operations use. The conditions name such a step only if no
+	// operation is under way.
 	sharedStep
 )
 
@@ -50,7 +53,8 @@ var operations = map[string]precedence{
 	v1alpha1.ReasonSavingRaftSnapshots: sharedStep,
 }
 
-// operationOf returns the operation that the reason of the first blocker, or of the step, is a part of.
+// operationOf returns the reason that Ready and Progressing show. The argument reason is that of the first blocker or
+// of the next step. If it is part of a larger operation, such as a rollout, the result is that operation's reason.
 func operationOf(c *state.Cluster, reason string, blockers reasons.Problems, degraded metav1.Condition) string {
 	switch {
 	case operations[reason] == noOperation, !c.Formed():
@@ -73,8 +77,9 @@ func operationOf(c *state.Cluster, reason string, blockers reasons.Problems, deg
 	}
 }
 
-// originOfRemoval tells by what is left whether the steps of a scale-down end a relocation or a repair. Any other
-// reason is returned as it is.
+// originOfRemoval returns the operation that a member's removal belongs to. The last steps of a relocation and of a
+// repair have the reason ScalingDown, and the remaining members and volumes show which of the two it is. Any other
+// reason is returned unchanged.
 func originOfRemoval(c *state.Cluster, reason string) string {
 	inSurgeSlot := func(m state.Member) bool { return health.InSurgeSlot(c, m) }
 	replaced := func(v state.Volume) bool { return v.Slot < c.Replicas() }
@@ -100,8 +105,8 @@ func firstOperation(reason string, blockers reasons.Problems) string {
 	return reason
 }
 
-// lastOperation is the operation that the status names for this spec; empty if it names none. Nothing else shows whose
-// the last steps are, such as the start of the last member in a rollout.
+// lastOperation returns the operation that the previous status names for the current spec; empty if it names none.
+// Nothing else shows which operation the final steps belong to, such as the start of the last member in a rollout.
 func lastOperation(c *state.Cluster) string {
 	progress := meta.FindStatusCondition(c.Object.Status.Conditions, v1alpha1.ConditionProgressing)
 	if last := c.LastReport(); progress == nil || last.Ready || !last.Current {
@@ -113,8 +118,8 @@ func lastOperation(c *state.Cluster) string {
 	return progress.Reason
 }
 
-// sizeChange is the scaling that the spec asks for; empty if etcd has that many voters. The extra member of a
-// relocation is no surplus.
+// sizeChange returns the reason ScalingUp or ScalingDown if the number of voters differs from spec.replicas; otherwise
+// it is empty. The temporary extra member of a relocation does not count as a voter too many.
 func sizeChange(c *state.Cluster) string {
 	regular := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return health.InSurgeSlot(c, m) })
 	switch {
@@ -127,14 +132,15 @@ func sizeChange(c *state.Cluster) string {
 	}
 }
 
-// onlyMovesBack reports whether all that is left to relocate is the extra member that an operation has added.
+// onlyMovesBack reports whether the only members left to relocate are temporary extra members that an operation has
+// added.
 func onlyMovesBack(c *state.Cluster) bool {
 	left := drift.MembersToRelocate(c)
 	return len(left) > 0 && !slices.ContainsFunc(left, func(m state.Member) bool { return !health.InSurgeSlot(c, m) })
 }
 
 // isLosingVolume reports whether a voter's volume is lost once its Pod stops. Relocating that voter is a repair, and
-// continues as one if the Pod stops first.
+// continues as a repair if the Pod stops first.
 func isLosingVolume(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Sealed() && health.WhyEndangered(c, m) != ""

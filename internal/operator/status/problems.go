@@ -19,13 +19,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 )
 
-// lingeringBlockers returns the blocking causes that the Pods do not show at this moment, but that are not gone either.
-// The rules do not see them, so they affect only the status and the metrics.
+// lingeringBlockers returns the members' problems that need action and that the Pods show only at times, such as a
+// failing image pull between two attempts. Problems in known are left out. The plan's rules do not see lingering
+// problems, so they affect only the status and the metrics.
 func lingeringBlockers(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
 		for _, p := range c.LingeringProblems(m) {
-			if p.Cause.NeedsAction && !listed(known, p) {
+			if p.Cause.NeedsAction && !hasSameProblem(known, p) {
 				all = append(all, p.Blocking())
 			}
 		}
@@ -41,9 +42,9 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 	for i, p := range all {
 		switch {
 		case p.Level != reasons.LevelBlocker || p.Reason != v1alpha1.ReasonQuorumLost:
-		case waking(c):
+		case isWaking(c):
 			all[i].Reason = v1alpha1.ReasonWaking
-		case resuming(c):
+		case isResuming(c):
 			all[i] = p.ShownAs(v1alpha1.ReasonResuming, available(c).Message)
 		case p.Cause == nil && defragmentsAlone(c):
 			all[i] = p.ShownAs(v1alpha1.ReasonDefragmenting, available(c).Message)
@@ -54,12 +55,13 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 	return all
 }
 
-// waits lists what status.waits shows, in order: the warnings and blockers, what keeps Pods from running, the outage
-// that follows from those, the waits that end at a fixed time, and other histories.
+// waits lists what status.waits shows, in order: the warnings and blockers, what keeps Pods from running, the resulting
+// outage, the waits that end at a fixed time, and the problems with the cluster's archives.
 func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons.Problems {
 	outage := outageProblem(c)
 	joining := state.Names(c.MembersWith(func(m state.Member) bool { return remedy.JoinsInOutage(c, m) }))
-	// A possible cause is reported no later than the outage, whose own advice is only general.
+	// A possible cause of an outage is reported no later than the outage itself, because the advice for an outage is only
+	// general.
 	inTime := func(p reasons.Problem) reasons.Problem {
 		switch {
 		case p.Reason == v1alpha1.ReasonActionFailed && p.Cause != reasons.Failed &&
@@ -108,7 +110,7 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 func pastOOMKills(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
-		if m.OOMKill != nil && !c.Hibernated() && !listed(known, reasons.OutOfMemory.Problem().Of(m.Name)) {
+		if m.OOMKill != nil && !c.Hibernated() && !hasSameProblem(known, reasons.OutOfMemory.Problem().Of(m.Name)) {
 			p := reasons.PastOOMKill(m.OOMKill.Memory.Limit).Of(m.Name)
 			p.Since = m.OOMKill.At
 			all = append(all, p)
@@ -117,7 +119,8 @@ func pastOOMKills(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	return all
 }
 
-// withNodeGrace gives the problem of a member that waits for a node as much time as the member has.
+// withNodeGrace delays the time at which a member's problem requires action, for as long as the member's pending Pod
+// may wait for a node (see health.NodeGrace).
 // Invariant: ordinary maintenance asks for no action.
 func withNodeGrace(c *state.Cluster, p reasons.Problem) reasons.Problem {
 	for _, m := range c.Members {
@@ -135,7 +138,9 @@ func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 		if drift.AwaitsNode(c, m) {
 			continue // it asks for no action: the notice EndpointsMissing will have its cause
 		}
-		lingering := slices.DeleteFunc(c.LingeringProblems(m), func(p reasons.Problem) bool { return listed(known, p) })
+		lingering := slices.DeleteFunc(c.LingeringProblems(m), func(p reasons.Problem) bool {
+			return hasSameProblem(known, p)
+		})
 		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
 		if p := c.Problem(m); p != nil && (!p.Vague || !exact) {
 			all = append(all, p.Do(templates.CrashAdvice(c, m, *p)))
@@ -146,14 +151,15 @@ func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	return all
 }
 
-// listed reports whether the list has a problem with the same reason for the same member.
-func listed(list reasons.Problems, p reasons.Problem) bool {
+// hasSameProblem reports whether the list has a problem with the same reason for the same member.
+func hasSameProblem(list reasons.Problems, p reasons.Problem) bool {
 	return slices.ContainsFunc(list, func(l reasons.Problem) bool {
 		return l.Cause != nil && l.Member == p.Member && l.Cause.Reason == p.Cause.Reason
 	})
 }
 
-// reloadProblem asks for the clients to reload the CA before a rotation continues; nil if none waits for them.
+// reloadProblem returns the problem that asks the user to make clients reload the CA, so that a CA rotation can
+// continue. It is nil if no rotation is waiting for clients.
 func reloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
 	if d.ClientsMustLoad == "" {
 		return nil
@@ -193,7 +199,7 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 		if quorumloss.Current(c) != nil || len(c.Inspections) > 0 {
 			return nil // the plan says how to recover, or soon will
 		}
-		p := reasons.QuorumLost.With(unhealthy(c)).Do(remedy.MostPromising(c))
+		p := reasons.QuorumLost.With(describeUnhealthy(c)).Do(remedy.MostPromising(c))
 		withPods := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Pod == nil })
 		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(c.VoterCount()) {
 			return new(p.Within(0)) // nothing recreates the Pods, so the outage cannot end by itself
@@ -203,19 +209,20 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 		}
 		return &p
 	case v1alpha1.ReasonOverloaded:
-		return new(overload(c))
+		return new(overloadProblem(c))
 	case v1alpha1.ReasonObservationFailed:
 		if c.Latch == nil {
 			return nil // the network is not the cause, and the plan says what to do about the latch
 		}
-		return new(reasons.Unreachable.With(unhealthy(c)))
+		return new(reasons.Unreachable.With(describeUnhealthy(c)))
 	default:
 		return nil
 	}
 }
 
-// otherHistories repeats what the cluster's EtcdArchives report, because a cluster that started empty after a disaster
-// otherwise looks healthy. It is silent during a restore, and about the cluster that a restore replaced.
+// otherHistories returns the warnings of the cluster's EtcdArchives that their storage also holds the backups of
+// another etcd cluster. A cluster that started empty after a disaster would otherwise look healthy. Nothing is returned
+// during a restore, or about the cluster that a restore replaced.
 func otherHistories(c *state.Cluster) reasons.Problems {
 	if c.Latch == nil || c.ActiveReseed() != nil {
 		return nil

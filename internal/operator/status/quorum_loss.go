@@ -14,7 +14,8 @@ import (
 // maxLossText bounds the texts of status.quorumLoss, in bytes.
 const maxLossText = 1000
 
-// quorumLossStatus shows a proven loss, or the loss from which the cluster is being recovered; nil without a loss.
+// quorumLossStatus returns status.quorumLoss, which describes a quorum loss that is known to be permanent, or from
+// which the cluster is being recovered. It is nil if there is no such loss.
 func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	loss := quorumloss.Current(c)
 	if loss == nil {
@@ -53,10 +54,10 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	return s
 }
 
-// maxSources is the schema's limit.
+// maxSources is the CRD's limit for status.quorumLoss.sources.
 const maxSources = 64
 
-// sourceStatuses is the table from which the user chooses.
+// sourceStatuses returns status.quorumLoss.sources: the copies of the data from which the user can choose to recover.
 func sourceStatuses(loss state.QuorumLoss) []v1alpha1.RecoverySource {
 	var rows []v1alpha1.RecoverySource
 	for _, s := range loss.Sources {

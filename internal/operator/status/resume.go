@@ -13,14 +13,15 @@ import (
 // lost.
 const resumingTime = 90 * time.Second
 
-// resuming reports whether a recreated EtcdCluster is starting on its retained volumes, and nothing is known to keep a
-// majority from doing so.
-func resuming(c *state.Cluster) bool {
+// isResuming reports whether a recreated EtcdCluster is starting on its retained volumes, and nothing is known to keep
+// a majority of the members from starting.
+func isResuming(c *state.Cluster) bool {
 	return restores.ResumesFrom(c) != "" && c.Now.Sub(c.Object.CreationTimestamp.Time) < resumingTime &&
 		!remedy.MajorityDown(c) && len(c.Inspections) == 0 && quorumloss.Current(c) == nil
 }
 
-// describeResume continues the origin of a cluster that resumes, which may be unknown.
+// describeResume appends to origin, the text of status.origin, when the cluster resumed and from which retained
+// volumes. origin may be empty.
 func describeResume(c *state.Cluster, origin string) string {
 	if origin != "" {
 		origin += "; "

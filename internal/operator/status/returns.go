@@ -17,8 +17,8 @@ import (
 const returnTime = 2 * time.Minute
 
 // expectedBack reports whether a voter that is not serving is expected back: it has never served yet, is being
-// defragmented, or was stopped gracefully (as in a rollout or a drain) and is still within its time to restart. One
-// that is ready but does not respond is partitioned.
+// defragmented, or was stopped gracefully (as in a rollout or a drain) and is still within its time to restart. A voter
+// whose Pod is ready but that does not respond is cut off by the network, and is not expected back.
 func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 	p, node := m.Pod, m.NodeName()
 	n, known := c.Nodes[node]

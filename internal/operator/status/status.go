@@ -1,5 +1,6 @@
-// Package status turns an observation and its problems into the status of an EtcdCluster. It is pure. Of has the whole
-// sequence, problems.go everything that is added to the rules' problems or reworded, and conditions.go the conditions.
+// Package status turns an observation and its problems into the status of an EtcdCluster. It is pure. The function Of
+// is the entry point. problems.go adds to the problems that the plan's rules report, or rewords them, and conditions.go
+// computes the conditions.
 package status
 
 import (
@@ -26,12 +27,14 @@ import (
 // Report is what the operator says about a cluster.
 type Report struct {
 	Status v1alpha1.EtcdClusterStatus
-	// Problems are those behind the conditions, with the reasons that the rules gave them.
+	// Problems are the problems from which the conditions were computed. They have their original reasons, even where a
+	// condition shows another one.
 	Problems reasons.Problems
 }
 
-// Of computes the whole status. outside are the problems that no rule can know, such as a request that failed. The
-// status holds only stable values, so an idle cluster gets the same one every time, and no write.
+// Of computes the whole status. The argument outside lists the problems that the plan cannot know, such as a request
+// that failed. The status holds only stable values, so an idle cluster gets the same status every time, which needs no
+// write.
 func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
 	s := *c.Object.Status.DeepCopy()
 	s.ObservedGeneration = ptr.To(c.Object.Generation)
@@ -74,7 +77,8 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	quorumStatus(s, c)
 }
 
-// reclaimPolicy is the record that the admission policy in config/crd/policy compares with the spec.
+// reclaimPolicy returns status.reclaimPolicy: Delete if deleting the EtcdCluster would delete its data, and nil
+// otherwise. The admission policy in config/crd/policy compares that field with the spec.
 // Invariant: after a change to Retain, it says Delete until no volume or record is seen to have the owner reference.
 func reclaimPolicy(c *state.Cluster) *v1alpha1.ReclaimPolicy {
 	if c.Ephemeral() || (!volumes.ClusterOwnsData(c) && !volumes.DataIsOwned(c)) {
@@ -83,8 +87,10 @@ func reclaimPolicy(c *state.Cluster) *v1alpha1.ReclaimPolicy {
 	return new(v1alpha1.ReclaimDelete)
 }
 
-// origin is unset before the cluster has formed, because a restore may still replace it. A latch that was rebuilt from
-// the volumes does not know it, and no latch knows of a resume, so the last report stays.
+// origin returns status.origin, which says where the cluster's data came from. It is nil until the cluster has had a
+// quorum, because a restore may still replace the data. The text comes from the latch, the ConfigMap with the cluster's
+// identity. A latch that was rebuilt from the volumes has no origin, and no latch records a resume from retained
+// volumes, so in those cases the text of the previous status stays.
 func origin(c *state.Cluster) *string {
 	switch last := c.Object.Status; {
 	case !c.Formed():
@@ -107,7 +113,8 @@ func setAccess(s *v1alpha1.EtcdClusterStatus, a state.Authentication) {
 	}
 }
 
-// setMembership sets what depends on the membership. While the members cannot be listed, the last known values stay.
+// setMembership sets the endpoints and the number of replicas. It is not called while etcd's members cannot be listed,
+// so that the last known values stay.
 func setMembership(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	s.Endpoints = nil
 	listed := int32(0)
@@ -122,8 +129,9 @@ func setMembership(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	s.Replicas, s.HTTPEndpoints = &listed, httpEndpoints(c)
 }
 
-// publishedVoters are the voters that get an endpoint. A single member keeps its endpoint during a relocation, so its
-// stand-in is returned with slot 0 while that is empty, and is left out otherwise.
+// publishedVoters returns the voters that get an endpoint in the status. While the only member of a cluster is
+// relocated, a temporary voter stands in for it, but clients must keep using the one endpoint NAME-0. The result is
+// then a single voter with slot (name index) 0, even if only the temporary voter exists.
 func publishedVoters(c *state.Cluster) []state.Member {
 	switch {
 	case !c.Formed():
@@ -137,7 +145,8 @@ func publishedVoters(c *state.Cluster) []state.Member {
 	}
 }
 
-// httpEndpoints have the port of each voter's Pod, or of its next one. They are nil if all are client URLs.
+// httpEndpoints returns the URLs at which the voters serve HTTP clients. Each has the HTTP port of the voter's Pod, or
+// the port in the spec if there is no Pod. The result is nil if no member has a separate HTTP port.
 func httpEndpoints(c *state.Cluster) (urls []string) {
 	wanted := metadata.HTTPPort(c.Object)
 	if !c.Formed() || len(c.HTTPPorts(wanted)) == 0 {
@@ -168,9 +177,10 @@ func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	}
 }
 
-// isUnusedSeed reports whether the member is only the new volume of a restore or recovery. Without the latch, that
-// volume is observed among the members. It must be: nothing else shows whether the restore had switched to it, and two
-// lineages among the members keep the operator from rebuilding the latch for the wrong one.
+// isUnusedSeed reports whether the member is no real member, but only the new, never started volume of an unfinished
+// restore or recovery. Such a volume is observed among the members when the latch (the ConfigMap with the cluster's
+// identity) is missing. That is intended: nothing else shows whether the restore had switched to the volume, and seeing
+// the volumes of two clusters keeps the operator from rebuilding the latch for the wrong one.
 func isUnusedSeed(c *state.Cluster, id uint64) bool {
 	m := c.MemberByID(id)
 	if c.Latch != nil || m == nil || m.Listed || m.Pod != nil || m.Volume == nil || m.Volume.Started {
@@ -238,8 +248,8 @@ func members(c *state.Cluster) []v1alpha1.MemberStatus {
 	return list
 }
 
-// withVanished keeps the members of which nothing is left, until etcd lists its members again. Nothing else records
-// their names, by which the user confirms a recovery.
+// withVanished adds the members of the previous status that have no Pod or volume left, until etcd lists its members
+// again. Nothing else records their names, which the user needs to confirm a recovery.
 func withVanished(c *state.Cluster, list []v1alpha1.MemberStatus) []v1alpha1.MemberStatus {
 	if !c.Formed() || c.Etcd.Listed {
 		return list
@@ -256,7 +266,8 @@ func withVanished(c *state.Cluster, list []v1alpha1.MemberStatus) []v1alpha1.Mem
 	return list
 }
 
-// whyVanished agrees with the recovery plan, if there is one.
+// whyVanished returns the message for a member that has no Pod or volume left. It repeats the reason in
+// status.quorumLoss, if there is one.
 func whyVanished(c *state.Cluster, name string) string {
 	for _, m := range ptr.Deref(quorumLossStatus(c), v1alpha1.QuorumLossStatus{}).Missing {
 		if m.Name == name {

@@ -15,8 +15,9 @@ import (
 // maxSourceMembers is the CRD's limit for status.takeOver.members.
 const maxSourceMembers = 16
 
-// takeoverStatus describes the takeover from its trial copy on, for as long as the spec names it or it needs
-// cleaning up.
+// takeoverStatus returns status.takeOver, the progress of copying a running etcd into this cluster. It is nil until the
+// first, read-only copy (the trial) has a result, and again once spec.adopt is removed from a cluster that has served
+// and is not rolling back.
 func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeOverStatus {
 	r := c.Takeover()
 	if r == nil || r.Trial() == nil || (c.Object.Spec.Adopt == nil && c.Formed() && !c.RollingBack()) {
@@ -47,8 +48,8 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	return s
 }
 
-// showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled
-// takeover never does.
+// showsCopy reports whether the status shows the final copy. Scripts stop the source etcd as soon as
+// status.takeOver.copiedRevision appears, so a canceled takeover must never show it.
 func showsCopy(c *state.Cluster, r *state.Reseed) bool {
 	return (r != c.ActiveReseed() && !c.IsTakeoverCanceled(r)) || takeovers.AwaitsStop(c, r)
 }
@@ -69,7 +70,8 @@ func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 	return s
 }
 
-// nextCommand is the command that the current advice names, if it is one that continues the takeover.
+// nextCommand returns the command that the user should run next to continue, retry or roll back the takeover; empty if
+// no problem asks for one.
 func nextCommand(c *state.Cluster, problems reasons.Problems) string {
 	for _, p := range problems {
 		switch p.Cause {
@@ -92,8 +94,8 @@ func inSeconds(t time.Time) *metav1.Time {
 	return new(metav1.NewTime(t.Truncate(time.Second)))
 }
 
-// beforeQuorum describes a cluster that has never had a quorum.
-func beforeQuorum(c *state.Cluster) (reason, message string) {
+// describeBeforeQuorum returns the reason and message for the conditions of a cluster that has never had a quorum.
+func describeBeforeQuorum(c *state.Cluster) (reason, message string) {
 	if r := c.Takeover(); r != nil {
 		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}

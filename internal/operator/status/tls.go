@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// setTLS sets status.tls. In mode Disabled it removes that, and the CertificatesValid condition.
+// setTLS sets status.tls. If TLS is disabled, it removes status.tls and the CertificatesValid condition.
 func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 	if c.TLS == nil {
 		s.TLS = nil
@@ -41,7 +41,7 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 	if at := firstExpiry(c.TLS); !at.IsZero() {
 		s.TLS.CertificatesExpire = ptr.To(metav1.NewTime(at))
 	}
-	if at := oldest(c.TLS); !at.IsZero() {
+	if at := oldestIssueTime(c.TLS); !at.IsZero() {
 		s.TLS.CertificatesIssued = ptr.To(metav1.NewTime(at))
 	}
 }
@@ -54,7 +54,7 @@ func servesTLS(c *state.Cluster) bool {
 	})
 }
 
-// firstExpiry is when the first certificate, or the first CA that signs, expires; zero without certificates.
+// firstExpiry is when the first certificate, or the first signing CA, expires; zero without certificates.
 func firstExpiry(t *state.TLS) time.Time {
 	var first time.Time
 	for _, l := range Lifetimes(t) {
@@ -65,8 +65,8 @@ func firstExpiry(t *state.TLS) time.Time {
 	return first.Truncate(time.Second)
 }
 
-// oldest is when the oldest certificate was issued; zero unless the operator issues them.
-func oldest(t *state.TLS) time.Time {
+// oldestIssueTime is when the oldest certificate was issued; zero unless the operator issues them.
+func oldestIssueTime(t *state.TLS) time.Time {
 	var first time.Time
 	for _, cert := range t.Certificates {
 		if !cert.Issued.IsZero() && (first.IsZero() || cert.Issued.Before(first)) {
@@ -79,7 +79,8 @@ func oldest(t *state.TLS) time.Time {
 // Lifetime holds when a certificate is due for renewal, and when it expires.
 type Lifetime struct{ Renewal, End time.Time }
 
-// Lifetimes has an entry for each existing certificate, and for each CA that signs.
+// Lifetimes returns the lifetime of each existing certificate, by its name, and of each signing CA, as "peer-ca" and
+// "client-ca".
 func Lifetimes(t *state.TLS) map[string]Lifetime {
 	all := map[string]Lifetime{}
 	if t == nil {
@@ -127,7 +128,8 @@ func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condi
 	cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid
 	cond.Message = "all certificates are valid"
 	if change := describeCAChange(c); change != "" {
-		// Between two steps of a rotation the operator waits for nothing, so nothing else would mention it.
+		// Between two steps of a rotation the operator waits for nothing, so nothing else in the status would mention the
+		// rotation.
 		cond.Reason, cond.Message = v1alpha1.ReasonRotatingCA, change
 	}
 	cond = withRenewals(cond, problems.Notes())
@@ -172,7 +174,8 @@ func withRenewals(cond metav1.Condition, notes reasons.Problems) metav1.Conditio
 	return cond
 }
 
-// describeCAChange describes a rotation or a renewal, until no member trusts the old CA; empty without one.
+// describeCAChange describes a rotation or renewal of a CA, which lasts until no member trusts the old CA. The result
+// is empty if no CA is changing.
 func describeCAChange(c *state.Cluster) string {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		if a := c.TLS.CA(side); a.Next != nil || a.Previous != nil {
