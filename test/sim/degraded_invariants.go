@@ -96,6 +96,9 @@ func (r reading) againstCalm() string {
 	return ""
 }
 
+// operatorWorks is the name of the action that lets the operator reconcile.
+const operatorWorks = "time passes and an operator reconciles several times"
+
 // plannedActions are what users do to a cluster without any fault.
 func plannedActions() []string {
 	return []string{

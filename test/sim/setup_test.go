@@ -21,7 +21,6 @@ const (
 	createIfEmpty = "the user creates a cluster from a manifest with ifEmpty"
 	createAdopt   = "the user creates a cluster that takes over a running etcd"
 	addTenants    = "teams start to use the cluster"
-	operatorWorks = "time passes and an operator reconciles several times"
 )
 
 // setupActions begin a schedule. They have no weight, because setUp chooses them.
