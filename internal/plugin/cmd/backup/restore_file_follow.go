@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
 	"github.com/quorate/quorate/internal/plugin/keyspace"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // resume continues or cleans up what an earlier run has left. It reports whether this run repeats that one, and so must
@@ -42,15 +43,24 @@ func (r fileRestore) resume(ctx context.Context, name string, u upload) (isRepea
 		return isRepeat, nil
 	case named && isRepeat:
 		fmt.Fprintf(r.Err, "%s was already uploaded to PVC %s. Following that restore.\n", r.file.path, u.name)
+		r.printIfSwitched(c, u)
 		if err := u.handOver(ctx, r.Plugin, c); err != nil {
 			return true, err
 		}
 		return true, r.follow(ctx, c, u, r.Source.Now())
 	case isRepeat:
-		fmt.Fprintf(r.Err, "%s has started with new data since %s was uploaded, so the file is not restored again. To "+
-			"see the origin of the data: %s\n", name, r.file.path, cli.CommandFor("status", c))
+		r.printIfSwitched(c, u)
 	}
 	return isRepeat, r.cleanUp(ctx, c, u)
+}
+
+// printIfSwitched says that this run changes no data. The upload may be weeks old, and the user may expect a rollback.
+func (r fileRestore) printIfSwitched(c *v1alpha1.EtcdCluster, u upload) {
+	if u.hasSwitched(c) {
+		fmt.Fprintf(r.Err, "%s has started with new data since %s was uploaded, so the file is not restored again, and "+
+			"later writes stay. Origin of the data: %s\n", c.Name, r.file.path,
+			view.Clean(ptr.Deref(c.Status.Origin, "unknown")))
+	}
 }
 
 // repeats reports whether the upload was made for the same file and flags.

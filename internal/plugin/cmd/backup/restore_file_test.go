@@ -118,6 +118,18 @@ func TestRestoreFile_UploadExpiresUntilItIsNamed(t *testing.T) {
 	})
 }
 
+func TestRestoreFile_LateRepeatSaysThatNothingIsRestored(t *testing.T) {
+	w := newFileWorld(t, servingCluster())
+	_, err := w.restore(t.Context(), append([]string{"--no-wait"}, inPlace...)...)
+	w.must(err)
+	w.reconcile()
+	said, _ := w.restore(t.Context(), inPlace...)
+	w.requireFinished(servingCluster().Spec.Restore, said)
+	if !strings.Contains(said, "is not restored again, and later writes stay. Origin of the data: restored") {
+		t.Errorf("said:\n%s", said)
+	}
+}
+
 func TestRestoreFile_ChangesNothing(t *testing.T) {
 	refuse := func(refusedVerb string, kind client.Object, message string) func(*fileWorld) {
 		return func(w *fileWorld) {
