@@ -275,7 +275,7 @@ func (w *world) upgrade(members []*server) {
 	w.lowerCounts()
 	w.reconcile(planned)
 	w.awaitVersion(w.minor - 1)
-	if w.minor == 7 && w.oldLogs { // see forceSnapshots in the planner
+	if w.minor == 7 && w.oldLogs { // see forceRaftSnapshots in the planner
 		w.enableDowngrade(5)
 		w.endDowngrade(true)
 		w.awaitVersion(6)

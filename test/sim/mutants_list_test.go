@@ -109,8 +109,8 @@ func mutants() []mutant {
 			breaks: "one change of the membership is in flight at a time",
 			edits: []mutation{
 				{planDir + "rules/scale/add.go", "\tif c.Learner() != nil {", "\tif c.Learner() != nil && !MUTANT {"},
-				{planDir + "rules/scale/learner.go", "\tawaitLearner(w, *l)",
-					"\tif MUTANT {\n\t\treturn\n\t}\n\tawaitLearner(w, *l)"},
+				{planDir + "rules/scale/learner.go", "\treportLearnerProgress(w, *l)",
+					"\tif MUTANT {\n\t\treturn\n\t}\n\treportLearnerProgress(w, *l)"},
 			},
 		},
 		{
@@ -248,7 +248,7 @@ func mutants() []mutant {
 			breaks: "clients have the time that they are given to load a new CA",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				planDir + "rules/certificates/rotation.go", "\tif clientsDone(c, a) {\n", "\tif clientsDone(c, a) || MUTANT {\n",
+				planDir + "rules/certificates/rotation.go", "\tif isClientReloadPeriodOver(c, a) {\n", "\tif isClientReloadPeriodOver(c, a) || MUTANT {\n",
 			}},
 		},
 		{

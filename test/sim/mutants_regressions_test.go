@@ -190,8 +190,8 @@ func regressionMutants() []mutant {
 			name: "let a stopping leader choose a separated follower", themes: "dns",
 			breaks: "leadership moves only to a member that all voters reach",
 			edits: []mutation{{
-				planDir + "rules/leader/leader.go", "true); to != nil && !lacksFollowerLink(w, *to)",
-				"true); to != nil && (!lacksFollowerLink(w, *to) || MUTANT)",
+				planDir + "rules/leader/leader.go", "true); to != nil && !isCutOffFromAnotherFollower(w, *to)",
+				"true); to != nil && (!isCutOffFromAnotherFollower(w, *to) || MUTANT)",
 			}},
 		},
 		{

@@ -20,8 +20,8 @@ func restoreMutants() []mutant {
 			breaks: "a restore that is taken back before the switch loses no acknowledged write",
 			themes: "restores",
 			edits: []mutation{{
-				planDir + "rules/reseed/reseed.go", "&& restoreEdited(c, r):",
-				"&& restoreEdited(c, r) && !(MUTANT && r.Seeded()):",
+				planDir + "rules/reseed/reseed.go", "&& restoreSpecChanged(c, r):",
+				"&& restoreSpecChanged(c, r) && !(MUTANT && r.Seeded()):",
 			}},
 		},
 		{

@@ -82,7 +82,7 @@ func takeoverMutants() []mutant {
 			name:   "lift the fence while a member runs",
 			breaks: "the source and the cluster never both accept writes",
 			edits: []mutation{
-				{planDir + "rules/takeover/rollback.go", "case stopForRollBack(w):", "case !MUTANT && stopForRollBack(w):"},
+				{planDir + "rules/takeover/rollback.go", "case stopMembersForRollBack(w):", "case !MUTANT && stopMembersForRollBack(w):"},
 				{"internal/operator/observe/source.go", "&& len(s.c.Pods()) == 0) {", "&& (len(s.c.Pods()) == 0 || MUTANT)) {"},
 			},
 		},

@@ -85,8 +85,8 @@ func worldMutants() []mutant {
 			breaks: "no other cluster takes the place of one whose missing member is back",
 			themes: "lost-nodes",
 			edits: []mutation{{
-				planDir + "rules/reseed/reseed.go", `if why := whyEvidenceIsStale(c, r); why != "" {`,
-				`if why := whyEvidenceIsStale(c, r); why != "" && !MUTANT {`,
+				planDir + "rules/reseed/reseed.go", `if why := whyRecoveryPlanIsOutdated(c, r); why != "" {`,
+				`if why := whyRecoveryPlanIsOutdated(c, r); why != "" && !MUTANT {`,
 			}},
 		},
 	}

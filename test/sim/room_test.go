@@ -355,7 +355,7 @@ func roomMutants() []mutant {
 		in("move back although a quota refuses it", needsNoRoom,
 			"internal/operator/act/admission.go", "case answer == dryrun.Accepted,", "case MUTANT, answer == dryrun.Accepted,"),
 		in("put the move back before a rollout", needsNoRoom,
-			moveBack, "\tcase membersMustChange(w):", "\tcase !MUTANT && membersMustChange(w):"),
+			moveBack, "\tcase isRestartOrUpgradePending(w):", "\tcase !MUTANT && isRestartOrUpgradePending(w):"),
 		in("restart a voter next to a pending learner", getsRoom,
 			planDir+"procedures/restart.go", "l != nil && drift.AwaitsNode(c, *l)", "!MUTANT && l != nil && drift.AwaitsNode(c, *l)"),
 		in("leave the room of a stopped voter to a learner", getsRoom,

@@ -57,9 +57,9 @@ type (
 // Invariant: leadership never moves in a circle. A member that must give it up, such as for a restart, does not get it
 // back for being the better leader.
 func Next(c *state.Cluster) Decision {
-	d := decide(c, 0)
+	d := evaluateRules(c, 0)
 	if movesLeaderForever(*c, d) {
-		return decide(c, planner.Leadership)
+		return evaluateRules(c, planner.Leadership)
 	}
 	return d
 }
@@ -74,12 +74,12 @@ func movesLeaderForever(c state.Cluster, d Decision) bool {
 			return false
 		}
 		c.Etcd.Leader = move.ToID
-		d = decide(&c, 0)
+		d = evaluateRules(&c, 0)
 	}
 	return true
 }
 
-func decide(c *state.Cluster, forbidden planner.Class) Decision {
+func evaluateRules(c *state.Cluster, forbidden planner.Class) Decision {
 	w := planner.New(c)
 	w.Forbid(forbidden)
 	for _, r := range rules {
@@ -95,8 +95,8 @@ func decide(c *state.Cluster, forbidden planner.Class) Decision {
 // Kubernetes may reject for a long time, comes after steps that need no admission, and a learner's Pod comes after the
 // voters' Pods. A few rules anticipate a later one, such as repair.StartMissingPods, which leaves a voter down that
 // scale.Down is about to remove.
-var rules = []entry{
-	check(certificates.CheckClock), // first, because it can cause any other problem
+var rules = []ruleEntry{
+	check(certificates.CheckClockSkew), // first, because it can cause any other problem
 
 	// May this cluster be touched at all?
 	rule(guards.Deleting),                 // Kubernetes garbage-collects the cluster's objects
@@ -174,31 +174,31 @@ var rules = []entry{
 	rule(scale.DeleteRetiredVolumes), // volumes of removed members, once they cannot be needed
 	rule(space.DefragmentAtRest),     // never urgent
 	rule(scale.MoveBack),             // needs room for one more member, and so gives way to every restart
-	check(agreement.CheckKeptVolumes),
-	check(recovery.CheckKeptReboundVolumes),
+	check(agreement.CheckKeptCorruptVolumes),
+	check(recovery.CheckUnusedRestoredPVCs),
 	check(recovery.CheckGivenUpWrites),
 	rule(leader.MoveToPreferred), // overtakes rollouts and scaling
 
 	// What the user should know.
-	check(placement.CheckCrowdedByDrain),
+	check(placement.CheckMajorityOnOneNode),
 	check(placement.CheckDoNotDisrupt),
-	check(placement.CheckHeldPriorityClass),
-	check(space.CheckStorageLimit),
-	hint(repair.CheckRequestedMember),
-	hint(placement.CheckSpread),
-	check(space.CheckHistory),
+	check(placement.CheckWithheldPriorityClass),
+	check(space.CheckEphemeralStorageLimit),
+	hint(repair.CheckReplaceMemberAnnotation),
+	hint(placement.CheckTopologySpread),
+	check(space.CheckDatabaseGrowth),
 	minorHint(space.CheckCompaction),
 	hint(settings.CheckPullSecrets),
-	hint(space.CheckLogRoom),
-	hint(space.CheckQuotaRoom),
-	hint(settings.CheckIneffective),
+	hint(space.CheckSpaceForWAL),
+	hint(space.CheckQuotaFitsStorage),
+	hint(settings.CheckIneffectiveSettings),
 	hint(settings.CheckLogLevel),
-	hint(space.CheckMemoryRoom),
-	check(restore.CheckSource),
-	check(settings.CheckIgnoredValues),
+	hint(space.CheckMemoryLimit),
+	check(restore.CheckRestoreUsesOwnArchive),
+	check(settings.CheckIgnoredHelmValues),
 	check(objects.CheckPeerAddresses),
 	check(objects.CheckForeignAliases),
-	check(authentication.CheckPlainClients),
+	check(authentication.CheckUnauthenticatedClients),
 
 	// What follows from all the rules together. These also run after a rule has ended the evaluation.
 	always(takeover.ReportUnattendedFence),
@@ -217,55 +217,56 @@ var rules = []entry{
 
 	// What can last for months, and so must not displace any other note.
 	hint(certificates.CheckRenewedCA),
-	hint(upgrade.CheckFixedBugs),
-	hint(settings.CheckKeptVersion),
-	hint(settings.CheckKeptLifetimes),
+	hint(upgrade.CheckKnownEtcdBugs),
+	hint(settings.CheckVersionDiffersFromDefault),
+	hint(settings.CheckPendingCertificateLifetimes),
 }
 
-// entry is a rule or a check in the list.
-type entry struct {
+// ruleEntry is an element of the ordered list of rules: a rule, which may propose a step, or a check, which only
+// reports.
+type ruleEntry struct {
 	name     string // empty for a check
 	evaluate func(*planner.Planner)
 	always   bool
 }
 
-// rule runs unless an earlier rule has ended the evaluation. Logs and the simulation's coverage call it by the name of
-// its function, such as scale.Up.
-func rule(evaluate func(*planner.Planner)) entry {
-	return entry{name: path.Base(runtime.FuncForPC(reflect.ValueOf(evaluate).Pointer()).Name()), evaluate: evaluate}
+// rule returns the entry for a planning function that runs unless an earlier rule has ended the evaluation. Logs and
+// the simulation's coverage call it by the name of its function, such as scale.Up.
+func rule(evaluate func(*planner.Planner)) ruleEntry {
+	return ruleEntry{name: path.Base(runtime.FuncForPC(reflect.ValueOf(evaluate).Pointer()).Name()), evaluate: evaluate}
 }
 
-// always is a rule that runs even after an earlier rule has ended the evaluation.
-func always(evaluate func(*planner.Planner)) entry {
+// always returns the entry for a rule that runs even after an earlier rule has ended the evaluation.
+func always(evaluate func(*planner.Planner)) ruleEntry {
 	e := rule(evaluate)
 	e.always = true
 	return e
 }
 
-// check only reports warnings and notes.
-func check(find func(*state.Cluster, planner.Reporter)) entry {
-	return checkIf(func(*planner.Planner) bool { return true }, find)
+// check returns the entry for a function that only reports warnings and notes, and cannot propose a step.
+func check(find func(*state.Cluster, planner.Reporter)) ruleEntry {
+	return conditionalCheck(func(*planner.Planner) bool { return true }, find)
 }
 
 // alwaysCheck is a check that also runs after a rule has ended the evaluation, as before a takeover.
-func alwaysCheck(find func(*state.Cluster, planner.Reporter)) entry {
+func alwaysCheck(find func(*state.Cluster, planner.Reporter)) ruleEntry {
 	e := check(find)
 	e.always = true
 	return e
 }
 
 // hint is a check that is silent while the operator has something to do or to wait for.
-func hint(find func(*state.Cluster, planner.Reporter)) entry {
-	return checkIf((*planner.Planner).Idle, find)
+func hint(find func(*state.Cluster, planner.Reporter)) ruleEntry {
+	return conditionalCheck((*planner.Planner).Idle, find)
 }
 
 // minorHint is a hint that is also silent after any other note.
-func minorHint(find func(*state.Cluster, planner.Reporter)) entry {
-	return checkIf(func(w *planner.Planner) bool { return w.Idle() && !w.HasNotes() }, find)
+func minorHint(find func(*state.Cluster, planner.Reporter)) ruleEntry {
+	return conditionalCheck(func(w *planner.Planner) bool { return w.Idle() && !w.HasNotes() }, find)
 }
 
-func checkIf(applies func(*planner.Planner) bool, find func(*state.Cluster, planner.Reporter)) entry {
-	return entry{evaluate: func(w *planner.Planner) {
+func conditionalCheck(applies func(*planner.Planner) bool, find func(*state.Cluster, planner.Reporter)) ruleEntry {
+	return ruleEntry{evaluate: func(w *planner.Planner) {
 		if applies(w) {
 			w.RunCheck(find)
 		}

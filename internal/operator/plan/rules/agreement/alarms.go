@@ -22,7 +22,7 @@ func HandleAlarms(w *planner.Planner) {
 		case means.Fence:
 			// Invariant: the alarm with which a takeover stops all writes (the fence) is never disarmed here. The cluster that
 			// set the alarm may already serve this data.
-			handleWriteFence(w, a)
+			reportTakeoverAlarm(w, a)
 		case means.DataDiffers:
 			handleCorruption(w, a)
 		case !means.QuotaReached:
@@ -31,16 +31,16 @@ func HandleAlarms(w *planner.Planner) {
 	}
 }
 
-// handleWriteFence reports the alarm with which another cluster stops all writes here, in order to copy the data and
+// reportTakeoverAlarm reports the alarm with which another cluster stops all writes here, in order to copy the data and
 // take over. Members that are down are still restarted.
-func handleWriteFence(w *planner.Planner, a state.Alarm) {
+func reportTakeoverAlarm(w *planner.Planner, a state.Alarm) {
 	w.Report(reasons.Fenced.About(metadata.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
 		Blocking(planner.Membership | planner.Cleanup).Brief())
 }
 
-// handleUnknownAlarm handles an alarm that is newer than this operator. It may concern the data of any member, so no
-// volume is deleted, and no member is removed, relocated or restarted unless it is lost. Lost or missing members are
-// still replaced, because that destroys no data.
+// handleUnknownAlarm handles an alarm that is newer than this operator. The alarm may concern the data of any member,
+// so no volume is deleted, and no member is removed, relocated or restarted unless it is lost. Lost or missing members
+// are still replaced, because that destroys no data.
 func handleUnknownAlarm(w *planner.Planner, a state.Alarm) {
 	c, forbidden := w.Cluster, planner.Membership|planner.Cleanup
 	if c.Learner() != nil || c.VoterCount() < c.Replicas() ||
@@ -67,7 +67,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 	case alarmConcernsRecoveredData(c, a):
 		w.Report(reasons.DataDiffers.About(a.Member).Do(reasons.AcceptData))
 		w.Report(unsettled.Then("The cluster was recovered from the data of one member, and that data may be corrupt"))
-	case canDisarm(c, a):
+	case canDisarmCorruptionAlarm(c, a):
 		w.Propose(planner.Cleanup, steps.DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
 			"all members hold the same data")
 		w.Report(alarm(" and is rejecting writes until the alarm is disarmed"))
@@ -92,10 +92,10 @@ func alarmConcernsRecoveredData(c *state.Cluster, a state.Alarm) bool {
 	})
 }
 
-// canDisarm reports whether the alarm can be disarmed. Invariant: etcd's linearizable member list no longer has the
-// member that the alarm names, and a majority holds identical data. If the alarm names no member, there are several
-// voters, and all hold identical data up to the same last revision.
-func canDisarm(c *state.Cluster, a state.Alarm) bool {
+// canDisarmCorruptionAlarm reports whether the alarm can be disarmed. Invariant: etcd's linearizable member list no
+// longer has the member that the alarm names, and a majority holds identical data. If the alarm names no member, there
+// are several voters, and all hold identical data up to the same last revision.
+func canDisarmCorruptionAlarm(c *state.Cluster, a state.Alarm) bool {
 	if a.ID != 0 {
 		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && health.MajorityAgrees(c)
 	}

@@ -20,7 +20,8 @@ const comparisonPoll = 5 * time.Second
 // leaves its old volume behind, so those volumes are counted. After that many, the cause is probably a client.
 const maxKeptVolumes = 2
 
-// HashData makes members hash their data, so that it can be compared. Package hashing decides which hashes are due.
+// HashData makes members hash their data, so that it can be compared. Package hashing decides which members must
+// compute a hash now.
 func HashData(w *planner.Planner) {
 	for _, task := range w.Cluster.Etcd.HashesDue {
 		w.Ensure(steps.HashData{Task: task})
@@ -33,12 +34,13 @@ func CompareData(w *planner.Planner) {
 	c := w.Cluster
 	switch hashed, passed := procedures.HashedVoters(c), procedures.PassedComparison(c); {
 	case c.DataDiffers():
-		// The comparison is not repeated after an alarm, which an administrator may disarm to accept the data.
+		// Once the corruption alarm is raised, the data is recorded as compared. An administrator may disarm the alarm to
+		// accept the data, and a new comparison would raise the alarm again.
 		procedures.RecordCompared(w, c.Voters())
 	case len(hashed) > 1 && c.CountAgreeingVoters() < len(hashed):
-		settleDifference(w, soleDissenter(c, hashed))
+		raiseAlarmOrReportDifference(w, onlyMemberWithDifferentData(c, hashed))
 	case len(hashed) == 0 && c.Remembered().HashesDiffer && c.VoterCount() > 1: // until new hashes disprove it
-		reportDifference(w)
+		reportDataDifference(w)
 		w.WakeAfter(comparisonPoll)
 	case len(hashed) == 0 && c.Etcd.DifferenceSuspected: // hashing a large database can take minutes
 		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, "the members have different writes at the same revision").
@@ -63,17 +65,18 @@ func comparisonFailureSuffix(c *state.Cluster) string {
 	return " (the last attempt failed: " + state.Truncate(c.Etcd.ComparisonErr, state.MaxQuoted) + ")"
 }
 
-// settleDifference handles differing hashes by raising the corruption alarm, as etcd's own checks do. HandleAlarms then
-// acts on the alarm. The alarm stops all writes, so if all members were already serving, it is raised only if the
-// operator can replace the dissenter by itself. Otherwise the difference is only reported.
-func settleDifference(w *planner.Planner, dissenter uint64) {
+// raiseAlarmOrReportDifference handles differing hashes by raising the corruption alarm, as etcd's own checks do.
+// HandleAlarms then acts on the alarm. The alarm stops all writes, so if all members were already serving, it is raised
+// only if the operator can replace the member with the different data (the dissenter) by itself. Otherwise the
+// difference is only reported.
+func raiseAlarmOrReportDifference(w *planner.Planner, dissenter uint64) {
 	c := w.Cluster
 	m := c.MemberByID(dissenter)
 	kept := slices.DeleteFunc(slices.Clone(c.Leftovers.Volumes), func(v state.Volume) bool { return !v.Diverged })
 	repairs := m != nil &&
 		(health.ReplacementRequested(c, *m) || (health.IsReplaceable(c, *m) && !c.Ephemeral() && len(kept) < maxKeptVolumes))
 	if !repairs && len(c.Uncompared()) == 0 {
-		reportDifference(w)
+		reportDataDifference(w)
 		return
 	}
 	w.Propose(planner.Cleanup, steps.RaiseCorrupt{Member: dissenter}, v1alpha1.ReasonAlarm,
@@ -81,7 +84,7 @@ func settleDifference(w *planner.Planner, dissenter uint64) {
 	w.Forbid(planner.Membership | planner.Cleanup)
 }
 
-func reportDifference(w *planner.Planner) {
+func reportDataDifference(w *planner.Planner) {
 	w.Report(reasons.HashesDiffer.Problem().Do(reasons.RemoveCorruptMember.With(w.Cluster.HashCommand())).Blocking())
 }
 
@@ -94,10 +97,10 @@ func HoldChangesOnDifference(w *planner.Planner) {
 	}
 }
 
-// soleDissenter returns the ID of the only member whose data differs from a majority's, or 0. Invariant: the operator
-// calls a member corrupt only if a majority of the voters agree on other data, and the member has no revision that they
-// lack: otherwise it may hold the only copy of acknowledged writes.
-func soleDissenter(c *state.Cluster, hashed []state.Member) uint64 {
+// onlyMemberWithDifferentData returns the ID of the only member whose data differs from a majority's, or 0. Invariant:
+// the operator calls a member corrupt only if a majority of the voters agree on other data, and the member has no
+// revision that they lack: otherwise it may hold the only copy of acknowledged writes.
+func onlyMemberWithDifferentData(c *state.Cluster, hashed []state.Member) uint64 {
 	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.MatchesMajority)
 	if len(dissenters) != 1 {
 		return 0

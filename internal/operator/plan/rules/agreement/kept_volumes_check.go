@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckKeptVolumes reports volumes whose data is corrupt or made etcd crash. Only an administrator deletes them.
-func CheckKeptVolumes(c *state.Cluster, report planner.Reporter) {
+// CheckKeptCorruptVolumes reports volumes whose data is corrupt or made etcd crash. Only an administrator deletes them.
+func CheckKeptCorruptVolumes(c *state.Cluster, report planner.Reporter) {
 	for _, v := range c.Leftovers.Volumes {
 		if v.Diverged && v.Retired {
 			report(reasons.WritesOnKeptVolume.About(v.Name))

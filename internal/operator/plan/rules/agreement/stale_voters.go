@@ -20,7 +20,8 @@ func HandleStaleVoters(w *planner.Planner) {
 	if !c.Formed() {
 		return
 	}
-	// A stale member that was removed by hand stays on record until its volume is marked as retired.
+	// If a member with an outdated list of voters was removed by hand, its ID stays in the record until its volume is
+	// marked as belonging to a removed member.
 	ids := slices.DeleteFunc(slices.Clone(c.Latch.StaleVoters), func(id uint64) bool {
 		return c.MemberByID(id) != nil || !c.HasTraceOf(id)
 	})
@@ -44,7 +45,8 @@ func HandleStaleVoters(w *planner.Planner) {
 	}
 }
 
-// staleVotersAdvice asks for a replacement only if the other members can be a majority, which every removal needs.
+// staleVotersAdvice is the advice for a member with an outdated list of voters. It recommends a replacement only if the
+// other members can be a majority, which every removal needs.
 func staleVotersAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	sound := slices.DeleteFunc(c.Voters(), func(v state.Member) bool {
 		return v.HasStaleVoters() || health.WhyDataLost(c, v) != ""

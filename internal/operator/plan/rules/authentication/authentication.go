@@ -21,7 +21,7 @@ func AwaitSpec(w *planner.Planner) {
 	if failure := c.Authentication.Failure; failure != "" {
 		w.Report(reasons.UsersNotWritten.With(failure))
 	}
-	reportBypass(w)
+	reportAuthenticationBypassBug(w)
 	p := authenticationProblem(c)
 	if p.Cause != nil {
 		w.Report(p)
@@ -42,7 +42,7 @@ func authenticationProblem(c *state.Cluster) reasons.Problem {
 	case a.Problem.Message != "":
 		return a.Problem
 	case c.Etcd.ClientsLockedOut:
-		return lockoutProblem(c)
+		return clientsLockedOutProblem(c)
 	case a.Enabled && a.ClusterID != metadata.FormatID(c.Etcd.ClusterID):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "the users are being created in the new cluster")
 	case wanted && !a.Enabled:
@@ -58,8 +58,8 @@ func authenticationProblem(c *state.Cluster) reasons.Problem {
 	}
 }
 
-// lockoutProblem reports authentication that was enabled by hand, and the ways to let clients in again.
-func lockoutProblem(c *state.Cluster) reasons.Problem {
+// clientsLockedOutProblem reports authentication that was enabled by hand, and the ways to let clients in again.
+func clientsLockedOutProblem(c *state.Cluster) reasons.Problem {
 	name, pod := c.Object.Name, metadata.MemberName(c.Object.Name, 0)
 	if len(c.Members) > 0 {
 		pod = c.Members[0].Name
@@ -68,20 +68,20 @@ func lockoutProblem(c *state.Cluster) reasons.Problem {
 		Do(reasons.ManageAuthentication.With(c.Object.Namespace, pod))
 }
 
-// reportBypass asks for an upgrade while authentication relies on an etcd release with a known bypass.
-func reportBypass(w *planner.Planner) {
+// reportAuthenticationBypassBug asks for an upgrade while authentication relies on an etcd release with a known bypass.
+func reportAuthenticationBypassBug(w *planner.Planner) {
 	c := w.Cluster
 	if !permissions.WantsAuthentication(c.Object) && !c.Authentication.Enabled {
 		return
 	}
-	if cause := bypassIn(c, c.Version()); cause != nil {
+	if cause := authenticationBypassBugIn(c, c.Version()); cause != nil {
 		fixed := releases.Of(releases.Minor(c.Version()))
 		w.Report(cause.About(c.Version()).Do(reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)))
 		return
 	}
 	for _, m := range c.Members {
 		for _, release := range []string{m.Probe.Version, versions.OfMember(m)} {
-			if cause := bypassIn(c, release); cause != nil {
+			if cause := authenticationBypassBugIn(c, release); cause != nil {
 				w.Report(cause.About(release).Do(reasons.AwaitUpgrade.With(c.Version())))
 				return
 			}
@@ -89,9 +89,9 @@ func reportBypass(w *planner.Planner) {
 	}
 }
 
-// bypassIn returns the known bug with which the cluster's users could get around their permissions in the etcd release,
-// or nil.
-func bypassIn(c *state.Cluster, release string) *reasons.Cause {
+// authenticationBypassBugIn returns the known bug with which the cluster's users could get around their permissions in
+// the etcd release, or nil.
+func authenticationBypassBugIn(c *state.Cluster, release string) *reasons.Cause {
 	switch {
 	case permissions.BypassAmong(release) != nil:
 		return reasons.PermissionsNotEnforced

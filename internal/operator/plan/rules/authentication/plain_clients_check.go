@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckPlainClients warns while clients need neither a certificate nor a password. With a NetworkPolicy, the user
-// has chosen who those clients are, so the warning is only a notice.
-func CheckPlainClients(c *state.Cluster, report planner.Reporter) {
+// CheckUnauthenticatedClients warns while clients need neither a certificate nor a password. With a NetworkPolicy, the
+// user has chosen who those clients are, so the warning is only a notice.
+func CheckUnauthenticatedClients(c *state.Cluster, report planner.Reporter) {
 	if !c.Etcd.AuthenticationOff || !member.OpenToPlainClients(c) {
 		return
 	}

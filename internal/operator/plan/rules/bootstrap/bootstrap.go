@@ -1,5 +1,6 @@
-// Package bootstrap brings a new cluster to its first quorum, and rebuilds its latch if that is lost. The latch is the
-// ConfigMap that records the cluster's identity, and whether it has ever had a quorum.
+// Package bootstrap brings a new cluster to its first quorum, and recreates its bootstrap record if that is lost. The
+// bootstrap record (the latch, in the code) is the ConfigMap that holds the cluster's identity, and says whether the
+// cluster has ever had a quorum.
 package bootstrap
 
 import (
@@ -24,13 +25,13 @@ import (
 )
 
 // FormCluster brings a new cluster to its first quorum, and starts all members at once. Before the first Pod, it
-// creates the latch, a ConfigMap that fixes the cluster's size and identity and that only one writer can create. Once
-// the latch records that a quorum has formed, this rule never acts again.
+// creates the bootstrap record (the latch), a ConfigMap that fixes the cluster's size and identity and that only one
+// writer can create. Once that record says that a quorum has formed, this rule never acts again.
 func FormCluster(w *planner.Planner) {
 	c := w.Cluster
 	switch {
 	case c.Latch == nil && len(c.Members) > 0:
-		restoreLatch(w)
+		recreateBootstrapRecord(w)
 	case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming,
 			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(missingPVCsAdvice(c)).
@@ -39,7 +40,7 @@ func FormCluster(w *planner.Planner) {
 		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
 		// EtcdCluster has no status.
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
-			metadata.LatchName(c.Object.Name)+" can be found").Do(nothingLeftAdvice(c)).Blocking(planner.Everything))
+			metadata.LatchName(c.Object.Name)+" can be found").Do(allDataMissingAdvice(c)).Blocking(planner.Everything))
 	case c.Latch == nil && c.Object.Spec.Restore != nil:
 		w.Propose(planner.Creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
 			"this cluster is new, and its members wait for spec.restore")
@@ -54,20 +55,21 @@ func FormCluster(w *planner.Planner) {
 	w.End()
 }
 
-// startFirstMembers starts the members of a new cluster, and records in the latch when they have formed a quorum. It
-// retries a bootstrap that has failed.
+// startFirstMembers starts the members of a new cluster, and records their first quorum in the cluster's bootstrap
+// ConfigMap. If the bootstrap has failed, it begins a new attempt.
 func startFirstMembers(w *planner.Planner) {
 	c := w.Cluster
-	correctUnusedRecords(w)
+	recordUseOfVolumesMarkedUnused(w)
 	recordBootstrapVersion(w)
-	clearEarlierGenerations(w)
+	cleanUpFailedBootstraps(w)
 	reportDeferredVersion(w)
 	if hasReachedFirstQuorum(c) {
 		w.Ensure(steps.FormLatch{})
-	} else if why := whyBootstrapFailed(c); why != "" && bootstrapPausing(c) {
+	} else if why := whyBootstrapFailed(c); why != "" && isBootstrapRetryDelayed(c) {
 		w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster formed: the bootstrap "+
-			"will be retried %s after the last attempt", why, bootstrapPause(c.Latch.Generation))).Blocking(planner.Creation))
-		w.WakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
+			"will be retried %s after the last attempt", why, bootstrapRetryDelay(c.Latch.Generation))).
+			Blocking(planner.Creation))
+		w.WakeAfter(bootstrapRetryDelay(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
 		return
 	} else if why != "" {
 		w.Propose(planner.Creation,
@@ -98,17 +100,17 @@ func startFirstMembers(w *planner.Planner) {
 	reportStartingMembers(w)
 }
 
-// bootstrapPause is the delay before a bootstrap is retried. It grows with each failure, up to five minutes, because
-// the cause may persist.
-func bootstrapPause(generation int64) time.Duration {
+// bootstrapRetryDelay is the delay before a bootstrap is retried. It grows with each failure, up to five minutes,
+// because the cause may persist.
+func bootstrapRetryDelay(generation int64) time.Duration {
 	return min(time.Duration(generation-1)*10*time.Second, 5*time.Minute)
 }
 
-// bootstrapPausing reports whether the delay before the next bootstrap attempt is still running. If the last attempt
-// seems to lie in the future, another clock recorded it, and there is no delay.
-func bootstrapPausing(c *state.Cluster) bool {
+// isBootstrapRetryDelayed reports whether the delay before the next bootstrap attempt is still running. If the last
+// attempt seems to lie in the future, another clock recorded it, and there is no delay.
+func isBootstrapRetryDelayed(c *state.Cluster) bool {
 	elapsed := c.Now.Sub(c.Latch.Since)
-	return elapsed >= 0 && elapsed < bootstrapPause(c.Latch.Generation)
+	return elapsed >= 0 && elapsed < bootstrapRetryDelay(c.Latch.Generation)
 }
 
 // hasReachedFirstQuorum reports whether a majority of the first members serves and is sealed, that is, marked so that
@@ -125,11 +127,11 @@ func hasReachedFirstQuorum(c *state.Cluster) bool {
 
 // whyBootstrapFailed says why the current bootstrap attempt (a generation) can never reach a quorum; empty if it still
 // can. An attempt fails when so many members have lost their data, after they ran or may have run, that the rest is not
-// a majority. None may start empty under its ID, so the attempt is abandoned. Invariant: the latch records no quorum
-// yet, so the client Services never existed and no write was acknowledged; RestartBootstrap checks that again by
-// writing the latch at the resourceVersion that it saw. While a majority remains, it may have formed unobserved, so the
-// attempt continues and the lost members are replaced afterward. A member whose pending PVC no longer matches the spec
-// (volumes.WhyPVCOutdated) counts as lost.
+// a majority. None may start empty under its ID, so the attempt is abandoned. Invariant: the bootstrap ConfigMap
+// records no quorum yet, so the client Services never existed and no write was acknowledged; RestartBootstrap checks
+// that again by writing that ConfigMap at the resourceVersion that it saw. While a majority remains, it may have formed
+// unobserved, so the attempt continues and the lost members are replaced afterward. A member whose pending PVC no
+// longer matches the spec (volumes.WhyPVCOutdated) counts as lost.
 func whyBootstrapFailed(c *state.Cluster) string {
 	var gone, waiting []string
 	for _, m := range c.Members {
@@ -150,9 +152,10 @@ func whyBootstrapFailed(c *state.Cluster) string {
 	}
 }
 
-// clearEarlierGenerations deletes the Pods and PVCs of failed bootstrap attempts. Invariant: an earlier generation
-// exists only together with the latch of a later one, which replaced it while no quorum had ever been seen.
-func clearEarlierGenerations(w *planner.Planner) {
+// cleanUpFailedBootstraps deletes the Pods and PVCs of failed bootstrap attempts. Invariant: the objects of an earlier
+// attempt exist only together with the bootstrap ConfigMap of a later attempt, which began while no quorum had ever
+// been seen.
+func cleanUpFailedBootstraps(w *planner.Planner) {
 	c := w.Cluster
 	for _, p := range c.Leftovers.Pods {
 		if p.Generation < c.Latch.Generation && !p.Terminating {
@@ -196,9 +199,9 @@ func allLackLeader(c *state.Cluster) bool {
 	return len(searching) > 1 && len(searching) == len(c.Members)
 }
 
-// correctUnusedRecords corrects a PVC that is recorded as never used, if etcd started on it after all while its Pod was
-// being deleted.
-func correctUnusedRecords(w *planner.Planner) {
+// recordUseOfVolumesMarkedUnused corrects the record on a PVC that says that etcd has never run on it, if etcd started
+// on it after all while its Pod was being deleted.
+func recordUseOfVolumesMarkedUnused(w *planner.Planner) {
 	for _, m := range w.Cluster.Members {
 		if m.Volume != nil && m.Volume.Unused && m.Pod != nil && !health.NeverRan(w.Cluster, m) {
 			w.Ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: m.Pod.Version})
@@ -206,8 +209,8 @@ func correctUnusedRecords(w *planner.Planner) {
 	}
 }
 
-// recordBootstrapVersion records in the latch which etcd version the new cluster starts with. No member is started
-// until the latch has the right minor version.
+// recordBootstrapVersion records in the bootstrap ConfigMap which etcd version the new cluster starts with. No member
+// is started until that record has the right minor version.
 func recordBootstrapVersion(w *planner.Planner) {
 	switch v, recorded := versions.ForBootstrap(w.Cluster), w.Cluster.Latch.Version; {
 	case recorded == v:

@@ -17,9 +17,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// restoreLatch recreates the lost latch ConfigMap from what the members' PVCs and Pods record, so that existing data is
-// resumed and never bootstrapped over. Any member that ran, or joined later, proves that the cluster had formed.
-func restoreLatch(w *planner.Planner) {
+// recreateBootstrapRecord recreates the lost ConfigMap with the cluster's identity (the latch) from what the members'
+// PVCs and Pods record, so that existing data is resumed and never bootstrapped over. Any member that ran, or joined
+// later, proves that the cluster had formed.
+func recreateBootstrapRecord(w *planner.Planner) {
 	c := w.Cluster
 	origins := map[health.Origin]bool{}
 	// etcd never raises its cluster version above the lowest version that a member runs.
@@ -27,9 +28,9 @@ func restoreLatch(w *planner.Planner) {
 	for _, m := range c.Members {
 		o := health.OriginOf(m)
 		origins[o] = true
-		latch := latchForOrigin(c, o, version)
+		latch := bootstrapRecordFor(c, o, version)
 		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
-			records.LatchMembers(asBootstrapped(c), latch),
+			records.LatchMembers(withOriginalNamespace(c), latch),
 			func(in state.Incarnation) bool { return in.MemberID == m.ID })
 	}
 	if len(origins) > 1 {
@@ -39,9 +40,9 @@ func restoreLatch(w *planner.Planner) {
 		return
 	}
 	for o := range origins {
-		latch := latchForOrigin(c, o, version)
+		latch := bootstrapRecordFor(c, o, version)
 		latch.Formed, latch.LogSince = formed, "" // nothing records with which version it began
-		for _, in := range records.LatchMembers(asBootstrapped(c), latch) {
+		for _, in := range records.LatchMembers(withOriginalNamespace(c), latch) {
 			latch.Launched = append(latch.Launched, in.MemberID)
 		}
 		for _, m := range c.Members {
@@ -54,20 +55,22 @@ func restoreLatch(w *planner.Planner) {
 	}
 }
 
-func latchForOrigin(c *state.Cluster, o health.Origin, version string) state.Latch {
-	return records.NewLatchWith(asBootstrapped(c), o.Generation, o.Token, o.Size, version, bootstrappedWithTLS(c, o))
+func bootstrapRecordFor(c *state.Cluster, o health.Origin, version string) state.Latch {
+	return records.NewLatchWith(withOriginalNamespace(c), o.Generation, o.Token, o.Size, version,
+		bootstrappedWithTLS(c, o))
 }
 
-// asBootstrapped returns a copy of the EtcdCluster with the namespace in which it was first bootstrapped. etcd derived
-// the IDs in the data from that namespace.
-func asBootstrapped(c *state.Cluster) *v1alpha1.EtcdCluster {
+// withOriginalNamespace returns a copy of the EtcdCluster with the namespace in which it was first bootstrapped. etcd
+// derived the IDs in the data from that namespace.
+func withOriginalNamespace(c *state.Cluster) *v1alpha1.EtcdCluster {
 	obj := c.Object.DeepCopy()
 	obj.Namespace = cmp.Or(c.CopiedFrom(), obj.Namespace)
 	return obj
 }
 
-// bootstrappedWithTLS reports whether the bootstrap used https, for a latch that was lost. The members' URLs may have
-// changed since then, but the cluster ID that was derived from them has not.
+// bootstrappedWithTLS reports whether the first members had https peer URLs, which is needed to recreate a lost
+// bootstrap ConfigMap. The members' URLs may have changed since then, but the cluster ID that was derived from them has
+// not.
 func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
 	plainID := records.NewLatchWith(c.Object, o.Generation, o.Token, o.Size, c.Version(), false).ClusterID
 	return metadata.WantsTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
@@ -76,13 +79,14 @@ func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
 	})
 }
 
-// missingPVCsAdvice is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
+// missingPVCsAdvice is the advice for when Pods or volumes exist, but neither the bootstrap ConfigMap nor a usable PVC
+// does.
 func missingPVCsAdvice(c *state.Cluster) reasons.Action {
 	return reasons.RelabelOrRecreate.With(metadata.LabelCluster, c.Object.Name)
 }
 
-// nothingLeftAdvice is the advice for when nothing remains of a cluster that has run before.
-func nothingLeftAdvice(c *state.Cluster) reasons.Action {
+// allDataMissingAdvice is the advice for when nothing remains of a cluster that has run before.
+func allDataMissingAdvice(c *state.Cluster) reasons.Action {
 	outcome := "start empty"
 	if c.Object.Spec.Restore != nil {
 		outcome = "run spec.restore"

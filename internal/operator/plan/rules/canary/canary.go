@@ -35,11 +35,11 @@ func RecordProvenTemplate(w *planner.Planner) {
 		return
 	}
 	if stored.Template == "" {
-		recordFirstTemplate(w)
+		recordFirstWorkingTemplate(w)
 		return
 	}
 	c.Latch = new(*stored)
-	if member.Unproven(c) && !proveTemplate(w) {
+	if member.Unproven(c) && !updateLastWorkingTemplate(w) {
 		chooseCanaries(w)
 	} else {
 		c.Latch.Canaries = state.Canaries{}
@@ -49,11 +49,12 @@ func RecordProvenTemplate(w *planner.Planner) {
 	}
 }
 
-// recordFirstTemplate records the first Pod template that is known to work: the template of the healthy member that has
-// run longest. In a cluster that an earlier operator release created, a member may already be trying another template.
-func recordFirstTemplate(w *planner.Planner) {
+// recordFirstWorkingTemplate records the first Pod template that is known to work: the template of the healthy member
+// that has run longest. In a cluster that an earlier operator release created, a member may already be trying another
+// template.
+func recordFirstWorkingTemplate(w *planner.Planner) {
 	c := w.Cluster
-	working := c.MembersWith(func(m state.Member) bool { return runsWell(m) && templateOf(c, m) != "" })
+	working := c.MembersWith(func(m state.Member) bool { return isHealthyAndReady(m) && templateOf(c, m) != "" })
 	if !c.Formed() || len(working) == 0 {
 		return
 	}
@@ -77,16 +78,17 @@ func templateOf(c *state.Cluster, m state.Member) string {
 	return member.Template(m.Pod.Applied, class)
 }
 
-// specHash identifies an attempt to roll out the spec. A requested restart begins a new one.
+// specHash identifies an attempt to roll out the spec's Pod template. The hash also changes with spec.restartedAt, so a
+// requested restart counts as a new attempt.
 func specHash(c *state.Cluster) string {
 	return member.TemplateHash(member.SpecTemplate(c) + ptr.Deref(c.Object.Spec.RestartedAt, ""))
 }
 
-// proveTemplate updates the record of the last template that worked with the settings that members have been healthy
-// with for spec.minReadySeconds. It reports whether that record now covers the whole spec.
-func proveTemplate(w *planner.Planner) bool {
+// updateLastWorkingTemplate updates the record of the last template that worked with the settings that members have
+// been healthy with for spec.minReadySeconds. It reports whether that record now covers the whole spec.
+func updateLastWorkingTemplate(w *planner.Planner) bool {
 	c := w.Cluster
-	for _, m := range c.MembersWith(runsWell) {
+	for _, m := range c.MembersWith(isHealthyAndReady) {
 		since := m.Pod.ReadySince
 		if canaries := c.Latch.Canaries; canaries.Has(m.Name) && canaries.Since.After(since) {
 			since = canaries.Since // a resize does not interrupt its readiness
@@ -108,42 +110,42 @@ func chooseCanaries(w *planner.Planner) {
 	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
 	if hash := specHash(c); canaries.Spec != hash {
 		*canaries = state.Canaries{
-			Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now, InOutage: editedInOutage(c),
+			Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now, InOutage: specEditedDuringOutage(c),
 			AwaitsNode: len(member.Separation(c.Object)) > 0, Attempt: canaries.Attempt, NoNodeFor: canaries.NoNodeFor,
 		}
 	}
 	if canaries.InOutage && c.Etcd.Serving {
-		endOutage(w)
+		resetCanariesAfterOutage(w)
 	}
 	withSpec, withProven := startFailures(c)
 	switch {
 	case len(withSpec) > 0:
-		withdrawCanaries(w, withSpec)
+		revertFailedCanaries(w, withSpec)
 	case c.Hibernated():
 		setCanaries(w, nil, false)
-	case len(membersAwaitingOutageEdit(c)) > 0 && !mayBeRestarting(c):
-		setCanaries(w, slices.Concat(canaries.Members, membersAwaitingOutageEdit(c)), true)
+	case len(membersAwaitingSpecEditInOutage(c)) > 0 && !majorityMayStillBeStarting(c):
+		setCanaries(w, slices.Concat(canaries.Members, membersAwaitingSpecEditInOutage(c)), true)
 	case len(withProven) > 0 && templates.SpecValid(c):
-		rescueWithSpec(w, withProven)
-	case restoresOtherMinor(c):
+		tryNewTemplateOnFailingPods(w, withProven)
+	case restoreMustTryOtherMinorVersion(c):
 		setCanaries(w, append(slices.Clone(canaries.Members), state.NewCluster), true)
-	case learnerTryingSeparation(c) != "":
-		setCanaries(w, []string{learnerTryingSeparation(c)}, false)
-	case voterAskingForNode(c) != "":
-		setCanaries(w, []string{voterAskingForNode(c)}, false)
+	case learnerTryingNewAntiAffinity(c) != "":
+		setCanaries(w, []string{learnerTryingNewAntiAffinity(c)}, false)
+	case voterTriggeringAutoscaler(c) != "":
+		setCanaries(w, []string{voterTriggeringAutoscaler(c)}, false)
 		canaries.Attempt = true
 	case templates.RolloutHeld(c) && !canaries.Rescued:
 		setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
 			return m.Pod != nil && templates.TryingSpec(c, m)
 		})), false)
-	case !templates.RolloutHeld(c) && startingCanary(c) != "":
-		setCanaries(w, []string{startingCanary(c)}, false)
+	case !templates.RolloutHeld(c) && canaryAmongStartingMembers(c) != "":
+		setCanaries(w, []string{canaryAmongStartingMembers(c)}, false)
 	}
 }
 
-// startingCanary names a member that is about to get a Pod anyway, and so tries the spec's new template: a learner, or
-// a voter while the nodes have no room for a resize in place. It is empty if there is none.
-func startingCanary(c *state.Cluster) string {
+// canaryAmongStartingMembers names a member that is about to get a Pod anyway, and so tries the spec's new template: a
+// learner, or a voter while the nodes have no room for a resize in place. It is empty if there is none.
+func canaryAmongStartingMembers(c *state.Cluster) string {
 	noRoom := slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.Resize.Harmless })
 	for _, m := range c.Members {
 		if m.Pod == nil && (m.Learner || (noRoom && !otherVoterDown(c, m.Name))) && templates.OtherCanary(c, m) == "" {
@@ -153,9 +155,9 @@ func startingCanary(c *state.Cluster) string {
 	return ""
 }
 
-// restoresOtherMinor reports whether a pending restore has yet to try the spec's etcd minor version, which differs from
-// the one in use and which the backup may need.
-func restoresOtherMinor(c *state.Cluster) bool {
+// restoreMustTryOtherMinorVersion reports whether a pending restore has yet to try the spec's etcd minor version, which
+// differs from the one in use and which the backup may need.
+func restoreMustTryOtherMinorVersion(c *state.Cluster) bool {
 	return restores.Pending(c) && c.Latch.Canaries.Failure == nil && templates.SpecValid(c) &&
 		templates.OtherCanary(c, state.Member{}) == "" &&
 		releases.Minor(c.Version()) != releases.Minor(versions.ForNewCluster(c))
@@ -168,9 +170,9 @@ func setCanaries(w *planner.Planner, members []string, rescued bool) {
 	}
 }
 
-// withdrawCanaries returns the members that fail with the spec's new template to the last template that worked, if the
-// cluster cannot do without them. Otherwise the rollout stays stalled, and continues as soon as the cause is fixed.
-func withdrawCanaries(w *planner.Planner, failures []startFailure) {
+// revertFailedCanaries returns the members that fail with the spec's new template to the last template that worked, if
+// the cluster cannot do without them. Otherwise the rollout stays stalled, and continues as soon as the cause is fixed.
+func revertFailedCanaries(w *planner.Planner, failures []startFailure) {
 	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
 	remaining := slices.Clone(canaries.Members)
 	for _, f := range failures {
@@ -180,7 +182,7 @@ func withdrawCanaries(w *planner.Planner, failures []startFailure) {
 		remaining = slices.DeleteFunc(remaining, func(name string) bool { return name == f.name })
 		canaries.Failure = &reasons.Waits(c.Now, []reasons.Problem{f.problem.Within(0)}, nil)[0]
 		if canaries.Attempt && f.problem.Reason == reasons.Unschedulable.Reason {
-			canaries.NoNodeFor = separationHash(c)
+			canaries.NoNodeFor = spreadConstraintsHash(c)
 		}
 	}
 	if len(remaining) < len(canaries.Members) && !canaries.Rescued {
@@ -193,50 +195,51 @@ func mustRevertCanary(w *planner.Planner, f startFailure) bool {
 	c := w.Cluster
 	switch learner := templates.SeparatingLearner(c); {
 	case c.Latch.Canaries.Rescued, f.slow && learner != nil && learner.Name == f.name:
-		return hadItsTurn(w, f)
+		return hasFailedLongEnough(w, f)
 	case templates.UrgentWork(c) != "", otherVoterDown(c, f.name), f.badData:
 		return true
 	case templates.AnyColocated(c):
-		return !c.Latch.Canaries.Attempt || !f.slow || hadItsTurn(w, f)
+		return !c.Latch.Canaries.Attempt || !f.slow || hasFailedLongEnough(w, f)
 	case f.problem.Reason == reasons.PolicyViolated.Reason: // dry runs detect the fix, so no member has to stay down
 		return true
 	default:
-		return f.neededForQuorum && (!f.slow || hadItsTurn(w, f))
+		return f.neededForQuorum && (!f.slow || hasFailedLongEnough(w, f))
 	}
 }
 
-// rescueWithSpec gives the spec's new template to the members that cannot run with the last template that worked, so
-// that an edit can end an outage. If the new template has failed too, the two take turns, because the cause of either
-// failure may go away.
-func rescueWithSpec(w *planner.Planner, failures []startFailure) {
+// tryNewTemplateOnFailingPods gives the spec's new template to the members that cannot run with the last template that
+// worked, so that an edit can end an outage. If the new template has failed too, the two take turns, because the cause
+// of either failure may go away.
+func tryNewTemplateOnFailingPods(w *planner.Planner, failures []startFailure) {
 	canaries := w.Cluster.Latch.Canaries
 	members := slices.Clone(canaries.Members)
 	for _, f := range failures {
 		mayHelp := f.problem.Reason != reasons.Unschedulable.Reason || podSettingsEdited(w.Cluster)
-		if (canaries.Failure == nil && mayHelp) || (!f.badData && hadItsTurn(w, f)) {
+		if (canaries.Failure == nil && mayHelp) || (!f.badData && hasFailedLongEnough(w, f)) {
 			members = append(members, f.name)
 		}
 	}
 	setCanaries(w, members, true)
 }
 
-// hadItsTurn reports whether a Pod has been failing for long enough to try the other template: the spec's new one, or
-// the last one that worked.
-func hadItsTurn(w *planner.Planner, f startFailure) bool {
+// hasFailedLongEnough reports whether a Pod has been failing for long enough to try the other template: the spec's new
+// one, or the last one that worked.
+func hasFailedLongEnough(w *planner.Planner, f startFailure) bool {
 	turn := quorumloss.UsualStartTime
 	if f.slow {
 		turn = slowStart
 	}
-	left := turnEnd(w.Cluster, f.created, turn).Sub(w.Cluster.Now)
+	left := templateRetryDeadline(w.Cluster, f.created, turn).Sub(w.Cluster.Now)
 	if left > 0 {
 		w.WakeAfter(left)
 	}
 	return left <= 0
 }
 
-// turnEnd is when a failing Pod's template is given up. The turn begins with the Pod's creation or the last change of
-// the canaries, whichever is later.
-func turnEnd(c *state.Cluster, created time.Time, turn time.Duration) time.Time {
+// templateRetryDeadline is when a failing Pod is switched to the other template (the spec's, or the last one that
+// worked). The period turn begins when the Pod was created or when the members that try the new template were last
+// chosen, whichever is later.
+func templateRetryDeadline(c *state.Cluster, created time.Time, turn time.Duration) time.Time {
 	if since := c.Latch.Canaries.Since; since.After(created) {
 		return since.Add(turn)
 	}
@@ -251,7 +254,7 @@ func ReportHeldRollout(w *planner.Planner) {
 		return
 	}
 	if m := templates.AttemptingVoter(c); m != nil {
-		reportAttempt(w, *m)
+		reportVoterAwaitingNewNode(w, *m)
 		return
 	}
 	canaries, colocated := c.Latch.Canaries, templates.ColocatedVoter(c)
@@ -263,7 +266,7 @@ func ReportHeldRollout(w *planner.Planner) {
 	case templates.UrgentWork(c) != "":
 		p = p.Then("It continues after " + templates.UrgentWork(c))
 	case colocated != nil:
-		p = explainColocated(w, p, *colocated)
+		p = explainAntiAffinityConflict(w, p, *colocated)
 	default:
 		w.WaitUntil(at)
 		p = p.Then("The spec will be tried again after " + at.UTC().Format(time.RFC3339))
@@ -274,8 +277,8 @@ func ReportHeldRollout(w *planner.Planner) {
 	w.Report(p)
 }
 
-// runsWell reports whether the member is healthy and ready, and no resize of its Pod is pending.
-func runsWell(m state.Member) bool {
+// isHealthyAndReady reports whether the member is healthy and ready, and no resize of its Pod is pending.
+func isHealthyAndReady(m state.Member) bool {
 	return m.Health == state.Healthy && m.Pod.Ready && m.Pod.Resize.Pending == ""
 }
 

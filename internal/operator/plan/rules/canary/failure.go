@@ -51,26 +51,26 @@ func startFailures(c *state.Cluster) (withSpec, withProven []startFailure) {
 		}
 	}
 	for _, m := range c.Members {
-		add(memberFailure(c, m))
+		add(memberStartFailure(c, m))
 	}
-	add(helperFailure(c))
+	add(helperPodStartFailure(c))
 	return withSpec, withProven
 }
 
-// memberFailure returns why the member cannot run with the template that it should have. It is nil if the member runs,
-// may still start, or is down for another reason.
-func memberFailure(c *state.Cluster, m state.Member) *startFailure {
-	if m.Health != state.Unhealthy || noTemplateHelps(c, m) {
+// memberStartFailure returns why the member cannot run with the template that it should have. It is nil if the member
+// runs, may still start, or is down for another reason.
+func memberStartFailure(c *state.Cluster, m state.Member) *startFailure {
+	if m.Health != state.Unhealthy || isDownBecauseOfNodeOrVolume(c, m) {
 		return nil
 	}
 	var f *startFailure
 	switch p := m.Pod; {
 	case p == nil && launch.WhyCannotStart(c, m) == "":
-		f = refusedPod(c)
-	case p != nil && !p.Terminating && !awaitsTemplate(c, m):
-		f = podFailure(c, m)
+		f = podCreationFailure(c)
+	case p != nil && !p.Terminating && !isAboutToGetNewTemplate(c, m):
+		f = podStartFailure(c, m)
 	}
-	if f == nil || (c.Latch.Canaries.Has(m.Name) && cannotGoBack(c, m)) {
+	if f == nil || (c.Latch.Canaries.Has(m.Name) && isRevertingTemplateUnsafe(c, m)) {
 		return nil
 	}
 	f.name, f.badData, f.neededForQuorum = m.Name, health.CrashesOnBadData(m), !m.Learner && c.VoterCount() <= 2
@@ -80,10 +80,10 @@ func memberFailure(c *state.Cluster, m state.Member) *startFailure {
 	return f
 }
 
-// cannotGoBack reports whether the last template that worked would be even worse for a member that crashes with the new
-// one: the old template has less of the memory that ran out, or the only member may have converted its data to a later
-// minor version.
-func cannotGoBack(c *state.Cluster, m state.Member) bool {
+// isRevertingTemplateUnsafe reports whether the last template that worked would be even worse for a member that crashes
+// with the new one: the old template has less of the memory that ran out, or the only member may have converted its
+// data to a later minor version.
+func isRevertingTemplateUnsafe(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.LastExit == nil || health.ExitedGracefully(*m.Pod.LastExit) {
 		return false
 	}
@@ -106,8 +106,8 @@ func podSettingsEdited(c *state.Cluster) bool {
 		!equality.Semantic.DeepEqual(proven.Spec.Storage, c.Object.Spec.Storage)
 }
 
-// noTemplateHelps reports whether the member is down because of its node or its volume.
-func noTemplateHelps(c *state.Cluster, m state.Member) bool {
+// isDownBecauseOfNodeOrVolume reports whether the member is down because of its node or its volume.
+func isDownBecauseOfNodeOrVolume(c *state.Cluster, m state.Member) bool {
 	if p := m.Pod; p != nil {
 		if n, known := c.Nodes[cmp.Or(p.Node, p.Pinned)]; known && !n.Ready {
 			return true
@@ -119,17 +119,18 @@ func noTemplateHelps(c *state.Cluster, m state.Member) bool {
 	return m.Wiped() || m.Rebound() || health.LossOfStorage(c, m).Why != ""
 }
 
-// awaitsTemplate reports whether the member's Pod is about to be recreated with the spec's new template, so that its
-// failure says nothing about that template.
-func awaitsTemplate(c *state.Cluster, m state.Member) bool {
+// isAboutToGetNewTemplate reports whether the member's Pod is about to be recreated with the spec's new template, so
+// that its failure says nothing about that template.
+func isAboutToGetNewTemplate(c *state.Cluster, m state.Member) bool {
 	if !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued || c.Ephemeral() || m.Pod.Running {
 		return false
 	}
 	return templates.PodOutdated(c, m) || drift.StuckAfterPatch(c, m)
 }
 
-// podFailure returns what Kubernetes reports about the member's Pod. One crash, as after a reboot, is no failure.
-func podFailure(c *state.Cluster, m state.Member) *startFailure {
+// podStartFailure returns why the member's Pod cannot run, based on what Kubernetes reports about it; nil if the Pod
+// has not failed. One crash, as after a reboot, is no failure.
+func podStartFailure(c *state.Cluster, m state.Member) *startFailure {
 	p, problem := m.Pod, c.Problem(m)
 	if earlier := c.LingeringProblems(m); problem != nil && problem.Vague && len(earlier) > 0 {
 		problem = &earlier[0]
@@ -142,12 +143,12 @@ func podFailure(c *state.Cluster, m state.Member) *startFailure {
 	}
 	silent := (!p.Running && p.LastExit == nil) || (p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.WasReady &&
 		!health.IsLoading(c, m) && !m.Probe.Answered && c.Etcd.Serving)
-	return failureOf(c, problem, p.Created, silent, m.Name+" "+m.Reason)
+	return toStartFailure(c, problem, p.Created, silent, m.Name+" "+m.Reason)
 }
 
-// failureOf turns the problem of a member's or helper's Pod into a startFailure; nil if the Pod has not failed. A Pod
-// without a clear problem fails only once it has not started in the usual time.
-func failureOf(c *state.Cluster, p *reasons.Problem, created time.Time, unstarted bool, why string) *startFailure {
+// toStartFailure turns the problem of a member's or helper's Pod into a startFailure; nil if the Pod has not failed. A
+// Pod without a clear problem fails only once it has not started in the usual time.
+func toStartFailure(c *state.Cluster, p *reasons.Problem, created time.Time, unstarted bool, why string) *startFailure {
 	switch {
 	case p != nil && !p.Vague && p.Cause != reasons.VolumeNotProvisioned:
 		return &startFailure{problem: *p, created: created, slow: p.Reason == reasons.Unschedulable.Reason}
@@ -158,27 +159,27 @@ func failureOf(c *state.Cluster, p *reasons.Problem, created time.Time, unstarte
 	}
 }
 
-// helperFailure returns why a helper Pod that inspects, copies or restores data cannot do so; nil if no helper Pod has
-// failed.
-func helperFailure(c *state.Cluster) *startFailure {
+// helperPodStartFailure returns why a helper Pod that inspects, copies or restores data cannot do so; nil if no helper
+// Pod has failed.
+func helperPodStartFailure(c *state.Cluster) *startFailure {
 	var f *startFailure
 	for _, i := range c.Inspections {
-		f = cmp.Or(f, failureOf(c, i.Problem, i.Created, i.Uncreated, i.Waiting))
+		f = cmp.Or(f, toStartFailure(c, i.Problem, i.Created, i.Uncreated, i.Waiting))
 	}
 	switch r := c.ActiveReseed(); {
 	case r == nil && c.Etcd.Serving, r != nil && r.Seeded():
 	case r == nil || r.SeedPod == nil:
-		f = cmp.Or(f, refusedPod(c))
+		f = cmp.Or(f, podCreationFailure(c))
 	case r.SeedPod.Failure != "" && !r.SeedPod.Refused &&
 		(c.Latch.Canaries.Has(state.NewCluster) || !podSettingsEdited(c)):
-		// The Pod that fills the new volume is running, and retries by itself. Another template would only discard the
-		// download.
+		// The Pod that restores the data to the new volume is running, and retries by itself. Recreating it with another
+		// template would only discard what it has downloaded.
 	case r.SeedPod.Failure != "":
 		f = &startFailure{problem: reasons.RestoreFailed.With(r.SeedPod.Failure), created: r.SeedPod.Created}
 	case r.Volume != nil && r.Volume.Problem() != nil && r.SeedPod.Problem == nil:
-		f = failureOf(c, r.Volume.Problem(), r.SeedPod.Created, true, r.Volume.Problem().Message)
+		f = toStartFailure(c, r.Volume.Problem(), r.SeedPod.Created, true, r.Volume.Problem().Message)
 	default:
-		f = failureOf(c, r.SeedPod.Problem, r.SeedPod.Created, r.SeedPod.Uncreated, r.SeedPod.Waiting)
+		f = toStartFailure(c, r.SeedPod.Problem, r.SeedPod.Created, r.SeedPod.Uncreated, r.SeedPod.Waiting)
 	}
 	if f != nil {
 		f.name = state.NewCluster
@@ -186,8 +187,8 @@ func helperFailure(c *state.Cluster) *startFailure {
 	return f
 }
 
-// refusedPod is the failure of a Pod that Kubernetes refuses to create; nil if it refuses none.
-func refusedPod(c *state.Cluster) *startFailure {
+// podCreationFailure is the failure of a Pod that Kubernetes refuses to create; nil if it refuses none.
+func podCreationFailure(c *state.Cluster) *startFailure {
 	if p := templates.PodRefusal(c); p != nil {
 		return &startFailure{problem: *p}
 	}

@@ -25,23 +25,23 @@ func inOutage(c *state.Cluster) bool {
 	return c.Formed() && !c.Etcd.Serving && !c.Hibernated() && !health.MajorityReady(c)
 }
 
-// editedInOutage reports whether the spec edit that has just been observed was made while the cluster was already down.
-// It is false if the spec still has an earlier edit that has failed while the cluster served.
-func editedInOutage(c *state.Cluster) bool {
+// specEditedDuringOutage reports whether the spec edit that has just been observed was made while the cluster was
+// already down. It is false if the spec still has an earlier edit that has failed while the cluster served.
+func specEditedDuringOutage(c *state.Cluster) bool {
 	earlier := c.Latch.Canaries
 	return inOutage(c) && c.LastReport().Down && (earlier.Failure == nil || earlier.InOutage)
 }
 
-// membersAwaitingOutageEdit names the members that should get a spec edit that was made during the outage, and have not
-// been chosen for it yet. Once the edit has failed, only rescueWithSpec tries it again. A Pod that is busy filling a
-// new volume keeps its template, and with it its download.
-func membersAwaitingOutageEdit(c *state.Cluster) []string {
+// membersAwaitingSpecEditInOutage names the members that should get a spec edit that was made during the outage, and
+// have not been chosen for it yet. Once the edit has failed, only tryNewTemplateOnFailingPods tries it again. A Pod
+// that is busy filling a new volume keeps its template, and with it its download.
+func membersAwaitingSpecEditInOutage(c *state.Cluster) []string {
 	canaries := c.Latch.Canaries
 	if !canaries.InOutage || canaries.Failure != nil || !inOutage(c) || !templates.SpecValid(c) {
 		return nil
 	}
 	names := state.Names(c.MembersWith(func(m state.Member) bool {
-		return m.Health == state.Unhealthy && !noTemplateHelps(c, m)
+		return m.Health == state.Unhealthy && !isDownBecauseOfNodeOrVolume(c, m)
 	}))
 	if r := c.ActiveReseed(); r == nil ||
 		(!r.Seeded() && (r.SeedPod == nil || (r.SeedPod.Finished && r.SeedPod.Report == nil))) {
@@ -50,27 +50,27 @@ func membersAwaitingOutageEdit(c *state.Cluster) []string {
 	return slices.DeleteFunc(names, canaries.Has)
 }
 
-// mayBeRestarting reports whether a majority may still start with the last template that worked: their Pods have
-// neither failed nor exceeded the usual start time. The age of the edit bounds that, because Pods that keep being
-// recreated never get old. A recovery or restore is no restart.
-func mayBeRestarting(c *state.Cluster) bool {
+// majorityMayStillBeStarting reports whether a majority may still start with the last template that worked: their Pods
+// have neither failed nor exceeded the usual start time. The result is true only within the usual start time after the
+// spec edit, because Pods that keep being recreated always look new. It is false during a recovery or restore.
+func majorityMayStillBeStarting(c *state.Cluster) bool {
 	recent := func(t time.Time) bool { return c.Now.Sub(t) < quorumloss.UsualStartTime }
 	starting := c.MembersWith(func(m state.Member) bool {
-		return !m.Learner && !noTemplateHelps(c, m) && memberFailure(c, m) == nil &&
+		return !m.Learner && !isDownBecauseOfNodeOrVolume(c, m) && memberStartFailure(c, m) == nil &&
 			(m.Pod == nil || m.Pod.Ready || recent(m.Pod.Created) || recent(m.Pod.NotReadySince))
 	})
 	recovering := slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
 		return r == c.ActiveReseed() || (r.Switched(c.Latch) && !r.Finished)
 	})
-	// Without a quorum, a member whose Pod and PVC are gone is known only from the latch's list of launched members. One
-	// member in that list may have been a learner.
+	// Without a quorum, a member whose Pod and PVC are gone is known only from the list of started members in the
+	// bootstrap ConfigMap. One member in that list may have been a learner.
 	voters := max(c.VoterCount(), len(c.Latch.Launched)-1)
 	return !recovering && recent(c.Latch.Canaries.Since) && len(starting) >= quorum.Majority(voters)
 }
 
-// endOutage runs once the cluster serves again. Members that have not got the edit from the outage yet are left to a
-// normal rollout.
-func endOutage(w *planner.Planner) {
+// resetCanariesAfterOutage runs once the cluster serves again after an outage during which the spec was edited. Members
+// that already have the new Pod template keep it. The others are left to a normal rollout.
+func resetCanariesAfterOutage(w *planner.Planner) {
 	c := w.Cluster
 	c.Latch.Canaries.InOutage = false
 	setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
@@ -83,7 +83,7 @@ func endOutage(w *planner.Planner) {
 // about to succeed.
 func ReportOutageEdit(w *planner.Planner) {
 	c := w.Cluster
-	if inOutage(c) && len(membersAwaitingOutageEdit(c)) > 0 && mayBeRestarting(c) {
+	if inOutage(c) && len(membersAwaitingSpecEditInOutage(c)) > 0 && majorityMayStillBeStarting(c) {
 		at := c.Latch.Canaries.Since.Add(quorumloss.UsualStartTime)
 		w.WakeAfter(at.Sub(c.Now))
 		w.Report(reasons.Wait(v1alpha1.ReasonRollingOut, "members start with the last template that worked, and get the "+

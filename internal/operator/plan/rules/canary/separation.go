@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// learnerTryingSeparation names a learner that is about to get its Pod, and tries the spec's new anti-affinity or
+// learnerTryingNewAntiAffinity names a learner that is about to get its Pod, and tries the spec's new anti-affinity or
 // spread constraints although the rollout is on hold. It is empty if there is none, or if the spec has just failed.
-func learnerTryingSeparation(c *state.Cluster) string {
+func learnerTryingNewAntiAffinity(c *state.Cluster) string {
 	l := templates.SeparatingLearner(c)
 	if l == nil || l.Pod != nil || !templates.SpecValid(c) {
 		return ""
@@ -26,12 +26,12 @@ func learnerTryingSeparation(c *state.Cluster) string {
 	return l.Name
 }
 
-// explainColocated adds to the problem p of a held rollout why the voter could not restart with the new anti-affinity
-// or spread constraints, and what to do.
-func explainColocated(w *planner.Planner, p reasons.Problem, m state.Member) reasons.Problem {
+// explainAntiAffinityConflict adds to the problem p of a held rollout why the voter could not restart with the new
+// anti-affinity or spread constraints, and what to do.
+func explainAntiAffinityConflict(w *planner.Planner, p reasons.Problem, m state.Member) reasons.Problem {
 	c, move := w.Cluster, m.Volume.PV.Move
 	if templates.AsksForNodes(c) {
-		return explainPlaceholders(w, p, m)
+		return explainWaitForNewNode(w, p, m)
 	}
 	if move.NodeClosed && !move.NewNodeHelps {
 		return p.Then(m.Name + " could not restart, because its node " + m.NodeName() + " takes no new Pods now")
@@ -44,9 +44,9 @@ func explainColocated(w *planner.Planner, p reasons.Problem, m state.Member) rea
 	return p.Do(reasons.SeparateMember.With(c.Object.Name, m.Name, c.Object.Namespace))
 }
 
-// explainPlaceholders adds to the problem p of a held rollout that a member needs a new node, which a placeholder Pod
+// explainWaitForNewNode adds to the problem p of a held rollout that a member needs a new node, which a placeholder Pod
 // asks for. It asks the user to act only once an autoscaler has had time to add the node.
-func explainPlaceholders(w *planner.Planner, p reasons.Problem, colocated state.Member) reasons.Problem {
+func explainWaitForNewNode(w *planner.Planner, p reasons.Problem, colocated state.Member) reasons.Problem {
 	c, m := w.Cluster, colocated
 	lacksNode := func(m state.Member) bool {
 		return c.PlaceholderOf(m.Name) != nil && !c.HoldsRoom(c.PlaceholderOf(m.Name))
@@ -61,7 +61,7 @@ func explainPlaceholders(w *planner.Planner, p reasons.Problem, colocated state.
 	var due time.Time
 	if pod := c.PlaceholderOf(m.Name); pod != nil {
 		due = pod.Created.Add(nodes.ArrivalTime)
-	} else if c.PlaceholderRefusal == "" || nextVoterToAskForNode(c) != nil {
+	} else if c.PlaceholderRefusal == "" || nextVoterToTriggerAutoscaler(c) != nil {
 		return p.Then(needs)
 	}
 	if c.Now.Before(due) {

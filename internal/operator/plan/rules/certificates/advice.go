@@ -10,16 +10,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 )
 
-// lostTrustAdvice is the advice for when no certificate that the members accept can be restored. A new CA is created
+// lostCAAdvice is the advice for when no certificate that the members accept can be restored. A new CA is created
 // only after no Pod trusts the old one, so a Pod that cannot terminate would keep all others from starting.
-func lostTrustAdvice(c *state.Cluster) reasons.Action {
+func lostCAAdvice(c *state.Cluster) reasons.Action {
 	if c.Ephemeral() {
 		return reasons.KeepPods.With(reasons.CopyData)
 	}
 	if names := membersWithDataOnlyInPods(c); len(names) > 0 {
 		return reasons.KeepPodsOf.With(reasons.CopyData, state.Abbreviate(names))
 	}
-	if why := whyCannotRestartAll(c); why != "" {
+	if why := whyCannotRestartAllPods(c); why != "" {
 		return reasons.AwaitJointRestart.With(why)
 	}
 	return reasons.DeleteAllPods
@@ -41,9 +41,9 @@ func membersWithDataOnlyInPods(c *state.Cluster) []string {
 	return names
 }
 
-// whyCannotRestartAll says which Pod could not terminate now, or which member could not restart on its volume; empty if
-// all could.
-func whyCannotRestartAll(c *state.Cluster) string {
+// whyCannotRestartAllPods says which Pod could not terminate now, or which member could not restart on its volume;
+// empty if all could.
+func whyCannotRestartAllPods(c *state.Cluster) string {
 	for _, p := range c.Pods() {
 		if n, known := c.Nodes[p.Node]; known && !n.Ready && !n.OutOfService {
 			return p.Name + " runs on node " + p.Node + ", which is not ready"

@@ -31,8 +31,8 @@ func Reconcile(w *planner.Planner) {
 	for _, name := range state.CertificateNames() {
 		reconcileCertificate(w, name, asked)
 	}
-	publishTrust(w)
-	refreshPods(w)
+	publishCABundle(w)
+	refreshCertificatesInPods(w)
 }
 
 // renewalRequestTime is the time in the renewal annotation: certificates issued before it are renewed. It is zero if no
@@ -71,11 +71,12 @@ func reconcileCertificate(w *planner.Planner, name state.CertificateName, asked 
 	if !a.Recorded || noPodTrustsCA(c, name.Side()) {
 		return
 	}
-	why := whyOutOfDate(w, name, cert, a, asked)
-	if needed := name == state.PeerCertificate || name == state.ServerCertificate; needed && lostForGood(c, name, cert) {
+	why := whyCertificateNeedsRenewal(w, name, cert, a, asked)
+	needed := name == state.PeerCertificate || name == state.ServerCertificate
+	if needed && isCertificateUnrecoverable(c, name, cert) {
 		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"the certificate in Secret "+cert.Secret+" cannot be reissued, and members need it to start").
-			Do(reasons.RestoreCASecret.With(lostTrustAdvice(c))))
+			Do(reasons.RestoreCASecret.With(lostCAAdvice(c))))
 	}
 	switch {
 	case why != "":
@@ -88,12 +89,12 @@ func reconcileCertificate(w *planner.Planner, name state.CertificateName, asked 
 	}
 }
 
-// whyOutOfDate says why a certificate must be issued or copied again; empty if it need not or cannot be.
-func whyOutOfDate(
+// whyCertificateNeedsRenewal says why a certificate must be issued or copied again; empty if it need not or cannot be.
+func whyCertificateNeedsRenewal(
 	w *planner.Planner, name state.CertificateName, cert state.Certificate, a state.CAState, asked time.Time,
 ) string {
 	if cert.External != nil {
-		return whyCopyExternal(w, name, cert)
+		return whyCopyExternalCertificate(w, name, cert)
 	}
 	why := ""
 	switch {
@@ -132,10 +133,10 @@ func clockMayBeFarBehind(c *state.Cluster, cert state.Certificate) bool {
 	return !c.Now.Add(cert.Wanted.Lifetime).After(cert.RenewAt) && slices.ContainsFunc(c.Pods(), isReady)
 }
 
-// whyCopyExternal says why a certificate should be copied again from the Secret of cert-manager or the user; empty if
-// it should not. A certificate from a new CA must wait until that CA is trusted everywhere, and the peer certificate
-// until no member requires a different common name.
-func whyCopyExternal(w *planner.Planner, name state.CertificateName, cert state.Certificate) string {
+// whyCopyExternalCertificate says why a certificate should be copied again from the Secret of cert-manager or the user;
+// empty if it should not. A certificate from a new CA must wait until that CA is trusted everywhere, and the peer
+// certificate until no member requires a different common name.
+func whyCopyExternalCertificate(w *planner.Planner, name state.CertificateName, cert state.Certificate) string {
 	switch source := cert.External; {
 	case source.Problem != "":
 		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(describePreviousCertificate(w, cert)))
@@ -159,9 +160,9 @@ func describePreviousCertificate(w *planner.Planner, cert state.Certificate) str
 	}
 }
 
-// publishTrust publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a ConfigMap
-// that a Pod names stays, or the Pod could not restart.
-func publishTrust(w *planner.Planner) {
+// publishCABundle publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a
+// ConfigMap that a Pod names stays, or the Pod could not restart.
+func publishCABundle(w *planner.Planner) {
 	c := w.Cluster
 	t := c.TLS
 	if t.Trust == "" || noPodTrustsCA(c, state.PeerSide) || noPodTrustsCA(c, state.ClientSide) {
@@ -193,9 +194,9 @@ func publishTrust(w *planner.Planner) {
 // servedPoll is how often to check which certificate a process serves. No event reports that.
 const servedPoll = time.Second
 
-// refreshPods makes the kubelets deliver renewed certificates to their Pods immediately, and waits until they are
-// served.
-func refreshPods(w *planner.Planner) {
+// refreshCertificatesInPods makes the kubelets deliver renewed certificates to their Pods immediately, and waits until
+// they are served.
+func refreshCertificatesInPods(w *planner.Planner) {
 	t := w.Cluster.TLS
 	revision := t.Revision()
 	if revision == "" {

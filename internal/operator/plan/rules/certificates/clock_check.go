@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckClock warns while the operator and the API server disagree about the time.
-func CheckClock(c *state.Cluster, report planner.Reporter) {
+// CheckClockSkew warns while the operator and the API server disagree about the time.
+func CheckClockSkew(c *state.Cluster, report planner.Reporter) {
 	switch {
 	case c.ClockSkew > 0:
 		report(reasons.ClockSkew.With(c.ClockSkew.String() + " ahead of"))

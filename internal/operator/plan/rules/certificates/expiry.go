@@ -36,8 +36,9 @@ func WatchExpiry(w *planner.Planner) {
 // reportExpiry warns once a certificate, or a CA in its chain, has used five sixths of its lifetime. In
 // the last 30 days that requires action.
 func reportExpiry(w *planner.Planner, cert state.Certificate, signer state.CA, do reasons.Action) {
-	now, remindAt, end := w.Cluster.Now, nearEnd(cert.RenewAt, cert.NotAfter), cert.NotAfter
-	if due := nearEnd(signer.RenewAt, signer.NotAfter); signer.ID != "" && now.Before(remindAt) && due.Before(remindAt) {
+	now, remindAt, end := w.Cluster.Now, halfwayToExpiry(cert.RenewAt, cert.NotAfter), cert.NotAfter
+	due := halfwayToExpiry(signer.RenewAt, signer.NotAfter)
+	if signer.ID != "" && now.Before(remindAt) && due.Before(remindAt) {
 		remindAt, end = due, signer.NotAfter
 	}
 	switch actAt := end.Add(-expiryNotice); {

@@ -48,8 +48,9 @@ func secretWithOtherCA(t *state.TLS, side state.Side) string {
 	return ""
 }
 
-// canIssueAll reports whether all certificates of the side (peers or clients) can be renewed without a CA rotation.
-func canIssueAll(c *state.Cluster, side state.Side) bool {
+// canIssueAllCertificates reports whether all certificates of the side (peers or clients) can be renewed without a CA
+// rotation.
+func canIssueAllCertificates(c *state.Cluster, side state.Side) bool {
 	return !slices.ContainsFunc(state.CertificateNames(), func(name state.CertificateName) bool {
 		return name.Side() == side && !c.CanIssue(name)
 	})
@@ -64,7 +65,7 @@ func reportMixedCAs(w *planner.Planner, side state.Side) {
 		"Secret "+name+" has a different ca.crt than the other Secrets")
 	switch {
 	case name == "":
-	case canIssueAll(c, side):
+	case canIssueAllCertificates(c, side):
 		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "members will load the renewed CA certificate once all Secrets "+
 			"have it. Theirs expires at "+a.Signer.NotAfter.UTC().Format(time.RFC3339)).Suggest(reissueAdvice(c, side)))
 	case metadata.TLSMode(c.Object) == v1alpha1.TLSCertManager: // it reissues them in the end
@@ -93,9 +94,9 @@ func reissueAdvice(c *state.Cluster, side state.Side) reasons.Action {
 	return do.With(strings.Join(slices.Compact(former), ", "))
 }
 
-// lostForGood reports whether the certificate is missing or unusable, and can be neither restored from memory nor
-// issued again.
-func lostForGood(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
+// isCertificateUnrecoverable reports whether the certificate is missing or unusable, and can be neither restored from
+// memory nor issued again.
+func isCertificateUnrecoverable(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
 	reported := cert.External != nil && cert.External.Problem != "" // that problem is reported instead
 	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !reported
 }

@@ -18,17 +18,17 @@ import (
 func rotateCA(w *planner.Planner, side state.Side) {
 	c := w.Cluster
 	a := c.TLS.CA(side)
-	why, urgent := rotationDue(c, side, a)
+	why, urgent := whyCARotationIsDue(c, side, a)
 	reportMixedCAs(w, side)
 	switch {
 	case !a.Recorded || noPodTrustsCA(c, side):
-		establishCA(w, side, a)
+		createOrRebuildCA(w, side, a)
 	case c.ClockSkew != 0:
 	case a.Next != nil:
-		introduceNextCA(w, side, a)
+		switchToNextCAOnceTrusted(w, side, a)
 	case a.Previous != nil && !urgent:
 		dropPreviousCA(w, side, a)
-	case why != "" && !c.TLS.Managed && canIssueAll(c, side):
+	case why != "" && !c.TLS.Managed && canIssueAllCertificates(c, side):
 		// Members still restart once, because the certificate that they have loaded will expire.
 		w.Ensure(steps.SetAuthority{Side: side, Change: steps.RenewCA, Why: "its source was renewed with the same key"})
 	case why != "":
@@ -40,14 +40,15 @@ func rotateCA(w *planner.Planner, side state.Side) {
 	}
 }
 
-// reportRenewedCA asks for clients to reload a CA that was renewed with its key. Nothing waits for them. As in a
-// rotation, action is required only during the grace period, because many clients reload by themselves.
+// reportRenewedCA asks the user to make clients reload the client CA after it was renewed with the same key. No step
+// waits for the clients. As in a rotation, action is required only during the grace period, because many clients reload
+// by themselves.
 func reportRenewedCA(w *planner.Planner, a state.CAState) {
 	c := w.Cluster
 	cert, load := c.TLS.Certificates[state.ClientCertificate], clientSecretContentID(c)
 	switch left := a.Since.Add(certs.ClientGrace(c.Object)).Sub(c.Now); {
 	case cert.Bundle != a.Bundle, c.Object.Annotations[v1alpha1.AnnotationClientsLoaded] == load:
-	case len(usersBehind(c, a)) > 0 && c.Now.Before(a.Since.Add(time.Minute)):
+	case len(usersWithOutdatedSecrets(c, a)) > 0 && c.Now.Before(a.Since.Add(time.Minute)):
 		w.WakeAfter(usersPoll)
 	case left > 0:
 		w.Signals.ClientsMustLoad, w.Signals.ClientsDeadline = load, a.ReloadBy
@@ -69,10 +70,10 @@ func CheckRenewedCA(c *state.Cluster, report planner.Reporter) {
 	}
 }
 
-// establishCA creates the first CA. If Pods trust a CA whose Secret was lost, or certificates from it are published,
-// the Secret is rebuilt from them without the CA's private key, and a rotation follows. A second, unrelated CA would
-// cut the members off from each other and from their clients.
-func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
+// createOrRebuildCA creates the first CA. If Pods trust a CA whose Secret was lost, or certificates from it are
+// published, the Secret is rebuilt from them without the CA's private key, and a rotation follows. A second, unrelated
+// CA would cut the members off from each other and from their clients.
+func createOrRebuildCA(w *planner.Planner, side state.Side, a state.CAState) {
 	c := w.Cluster
 	t, name := c.TLS, certs.CAName(c.Object.Name, side)
 	switch {
@@ -125,13 +126,14 @@ func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
 	default:
 		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"Secret "+name+" and the ConfigMaps with the CAs that members trust are lost").
-			Do(reasons.RestoreCAs.With(lostTrustAdvice(c))))
+			Do(reasons.RestoreCAs.With(lostCAAdvice(c))))
 	}
 }
 
-// introduceNextCA waits until every process, and every client, trusts the next CA; then it makes that CA the signer.
-func introduceNextCA(w *planner.Planner, side state.Side, a state.CAState) {
-	if why := whyNextCannotSign(w.Cluster, side, *a.Next); why != "" {
+// switchToNextCAOnceTrusted waits until every process, and every client, trusts the next CA; then it makes that CA the
+// signer.
+func switchToNextCAOnceTrusted(w *planner.Planner, side state.Side, a state.CAState) {
+	if why := whyNextCACannotSign(w.Cluster, side, *a.Next); why != "" {
 		// Nothing is signed by the next CA yet, so a new CA may take its place.
 		w.Ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
 		return
@@ -144,7 +146,7 @@ func introduceNextCA(w *planner.Planner, side state.Side, a state.CAState) {
 		w.Report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these Pods do not trust "+
 			"the new CA yet: %s", side, state.Abbreviate(waiting))))
 		return
-	case side == state.ClientSide && !clientsLoaded(w, a):
+	case side == state.ClientSide && !confirmClientsReloadedSecret(w, a):
 		return
 	}
 	w.Propose(planner.CARotation, steps.SetAuthority{Side: side, Change: steps.SwitchCA, Why: why},
@@ -155,7 +157,7 @@ func introduceNextCA(w *planner.Planner, side state.Side, a state.CAState) {
 // everywhere. The new CA is normally trusted by then, unless the old CA expired during the rotation.
 func dropPreviousCA(w *planner.Planner, side state.Side, a state.CAState) {
 	c := w.Cluster
-	waiting := issuedByOthers(c, side, a)
+	waiting := secretsIssuedByOtherCA(c, side, a)
 	for _, m := range c.Members {
 		if m.Pod != nil && !c.TLS.ServesCurrent(m) {
 			waiting = append(waiting, m.Name)
@@ -169,8 +171,8 @@ func dropPreviousCA(w *planner.Planner, side state.Side, a state.CAState) {
 	case len(distrusting) > 0:
 		w.Report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these Pods do not "+
 			"trust the new CA yet: %s", side, state.Abbreviate(distrusting))))
-	case side == state.ClientSide && !clientsLoaded(w, a):
-	case otherRotationPending(c, side):
+	case side == state.ClientSide && !confirmClientsReloadedSecret(w, a):
+	case isOtherCAStillRotating(c, side):
 		w.Report(reasons.Note(v1alpha1.ReasonRotatingCA,
 			fmt.Sprintf("the %s CA is being rotated: members will restart once for both CAs", side)))
 	default:
@@ -183,12 +185,12 @@ func dropPreviousCA(w *planner.Planner, side state.Side, a state.CAState) {
 // usersPoll is how often to check whether the Secrets of EtcdUsers are written, which takes only moments.
 const usersPoll = 5 * time.Second
 
-// clientsLoaded reports whether the clients have had time to reload the client Secret, or an administrator has
-// confirmed that they did. A program such as kube-apiserver reads its CA file only on startup.
-func clientsLoaded(w *planner.Planner, a state.CAState) bool {
+// confirmClientsReloadedSecret reports whether the clients have had time to reload the client Secret, or an
+// administrator has confirmed that they did. A program such as kube-apiserver reads its CA file only on startup.
+func confirmClientsReloadedSecret(w *planner.Planner, a state.CAState) bool {
 	c := w.Cluster
 	cert := c.TLS.Certificates[state.ClientCertificate]
-	if lostForGood(c, state.ClientCertificate, cert) {
+	if isCertificateUnrecoverable(c, state.ClientCertificate, cert) {
 		return true // only the next CA can issue it again
 	}
 	if !cert.Exists || cert.Bundle != a.Bundle {
@@ -196,10 +198,10 @@ func clientsLoaded(w *planner.Planner, a state.CAState) bool {
 			"the client CA is being rotated: Secret "+cert.Secret+" has not been updated yet").About(cert.Secret))
 		return false
 	}
-	if clientsDone(c, a) {
+	if isClientReloadPeriodOver(c, a) {
 		return true
 	}
-	if behind := usersBehind(c, a); len(behind) > 0 {
+	if behind := usersWithOutdatedSecrets(c, a); len(behind) > 0 {
 		w.WakeAfter(usersPoll)
 		w.Report(reasons.Note(v1alpha1.ReasonRotatingCA, "the client CA is being rotated: the Secrets of these EtcdUsers "+
 			"have not been updated yet: "+state.Abbreviate(behind)))
@@ -209,10 +211,10 @@ func clientsLoaded(w *planner.Planner, a state.CAState) bool {
 		return false
 	}
 	delayed := ""
-	if _, last := graceStart(c, a); last != "" {
+	if _, last := clientReloadPeriodStart(c, a); last != "" {
 		delayed = " (counted from the late update of EtcdUser " + last + ")"
 	}
-	load, until := clientSecretContentID(c), clientGraceEnd(c, a)
+	load, until := clientSecretContentID(c), clientReloadPeriodEnd(c, a)
 	w.Signals.ClientsMustLoad, w.Signals.ClientsDeadline = load, until
 	w.WakeAfter(until.Sub(c.Now))
 	w.Report(reasons.Note(v1alpha1.ReasonRotatingCA,

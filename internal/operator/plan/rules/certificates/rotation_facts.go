@@ -51,8 +51,9 @@ func podsNotTrusting(c *state.Cluster, side state.Side, ca state.CA) []string {
 	return names
 }
 
-// issuedByOthers names the Secrets of the side's certificates that the current signer did not issue.
-func issuedByOthers(c *state.Cluster, side state.Side, a state.CAState) []string {
+// secretsIssuedByOtherCA names the Secrets of the peer or client certificates (depending on side) that the current
+// signing CA did not issue.
+func secretsIssuedByOtherCA(c *state.Cluster, side state.Side, a state.CAState) []string {
 	var names []string
 	for _, name := range state.CertificateNames() {
 		if cert := c.TLS.Certificates[name]; name.Side() == side && cert.Issuer != a.Signer.ID {
@@ -62,9 +63,9 @@ func issuedByOthers(c *state.Cluster, side state.Side, a state.CAState) []string
 	return names
 }
 
-// rotationDue says why the CA must be replaced; empty if it need not be. urgent means that this cannot wait for the
-// previous rotation to finish.
-func rotationDue(c *state.Cluster, side state.Side, a state.CAState) (why string, urgent bool) {
+// whyCARotationIsDue says why the CA must be replaced; empty if it need not be. urgent means that this cannot wait for
+// the previous rotation to finish.
+func whyCARotationIsDue(c *state.Cluster, side state.Side, a state.CAState) (why string, urgent bool) {
 	if !c.TLS.Managed {
 		ca, problem := externalCA(c, side)
 		if problem == "" && ca.ID != a.Signer.ID {
@@ -76,7 +77,7 @@ func rotationDue(c *state.Cluster, side state.Side, a state.CAState) (why string
 	case !a.Signer.Key:
 		return "its private key is missing", true
 	case !c.Now.Before(a.Signer.RenewAt):
-		return "two thirds of its lifetime have passed", !c.Now.Before(nearEnd(a.Signer.RenewAt, a.Signer.NotAfter))
+		return "two thirds of its lifetime have passed", !c.Now.Before(halfwayToExpiry(a.Signer.RenewAt, a.Signer.NotAfter))
 	case wanted != "" && wanted != a.Rotation:
 		return "spec.tls.caRotation asks for it", false
 	default:
@@ -84,8 +85,8 @@ func rotationDue(c *state.Cluster, side state.Side, a state.CAState) (why string
 	}
 }
 
-// whyNextCannotSign says why the next CA cannot take the signer's place; empty when it can.
-func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string {
+// whyNextCACannotSign says why the new CA of a rotation cannot replace the current signing CA; empty when it can.
+func whyNextCACannotSign(c *state.Cluster, side state.Side, next state.CA) string {
 	ca, problem := externalCA(c, side)
 	switch {
 	case !c.TLS.Managed && problem == "" && ca.ID != next.ID:
@@ -127,25 +128,26 @@ func mayRejectCommonName(c *state.Cluster, published state.Certificate, commonNa
 	})
 }
 
-// otherRotationPending reports whether the other CA (the client CA for the peer side, and vice versa) is being rotated
-// too, and is not ready to finish yet.
-func otherRotationPending(c *state.Cluster, side state.Side) bool {
+// isOtherCAStillRotating reports whether the other CA (the client CA for the peer side, and vice versa) is being
+// rotated too, and is not ready to finish yet.
+func isOtherCAStillRotating(c *state.Cluster, side state.Side) bool {
 	other := state.PeerSide
 	if side == state.PeerSide {
 		other = state.ClientSide
 	}
 	a := c.TLS.CA(other)
-	return a.Recorded && (a.Next != nil || (other == state.ClientSide && a.Previous != nil && !clientsDone(c, a)))
+	return a.Recorded &&
+		(a.Next != nil || (other == state.ClientSide && a.Previous != nil && !isClientReloadPeriodOver(c, a)))
 }
 
-// clientsDone reports whether the Secrets of all EtcdUsers are written, and the clients' grace period is over or an
-// administrator has confirmed that they reloaded.
-func clientsDone(c *state.Cluster, a state.CAState) bool {
+// isClientReloadPeriodOver reports whether the Secrets of all EtcdUsers are written, and the clients' grace period is
+// over or an administrator has confirmed that they reloaded.
+func isClientReloadPeriodOver(c *state.Cluster, a state.CAState) bool {
 	if caExpired(c, a.Signer) {
 		return true
 	}
 	vouched := c.Object.Annotations[v1alpha1.AnnotationClientsLoaded] == clientSecretContentID(c)
-	return len(usersBehind(c, a)) == 0 && (vouched || !c.Now.Before(clientGraceEnd(c, a)))
+	return len(usersWithOutdatedSecrets(c, a)) == 0 && (vouched || !c.Now.Before(clientReloadPeriodEnd(c, a)))
 }
 
 // clientSecretContentID identifies the CA bundle and the issuer that are now in the client Secret. With this value in
@@ -155,10 +157,10 @@ func clientSecretContentID(c *state.Cluster) string {
 	return certs.ClientsLoad(cert.Bundle, cert.Issuer)
 }
 
-// usersBehind names the EtcdUsers whose Secrets do not match the client Secret. If the CA or a certificate is about to
-// expire, the rotation continues without them, because all other clients would lose access too.
-func usersBehind(c *state.Cluster, a state.CAState) []string {
-	if end := latestWaitForClients(c, a); !end.IsZero() && !c.Now.Before(end) {
+// usersWithOutdatedSecrets names the EtcdUsers whose Secrets do not match the client Secret. If the CA or a certificate
+// is about to expire, the rotation continues without them, because all other clients would lose access too.
+func usersWithOutdatedSecrets(c *state.Cluster, a state.CAState) []string {
+	if end := clientReloadHardDeadline(c, a); !end.IsZero() && !c.Now.Before(end) {
 		return nil
 	}
 	var names []string
@@ -173,10 +175,10 @@ func usersBehind(c *state.Cluster, a state.CAState) []string {
 // publishLag is how long the operator's cache may take to show a CA that was just published.
 const publishLag = 5 * time.Second
 
-// graceStart is when the last client got the Secret that it must reload, and the EtcdUser that delayed this by a minute
-// or more, if any. A user that was created later has nothing to reload. Times in the future are ignored, because the
-// owner of an EtcdUser may be able to write its status.
-func graceStart(c *state.Cluster, a state.CAState) (since time.Time, last string) {
+// clientReloadPeriodStart is when the last client got the Secret that it must reload, and the EtcdUser that delayed
+// this by a minute or more, if any. A user that was created later has nothing to reload. Times in the future are
+// ignored, because the owner of an EtcdUser may be able to write its status.
+func clientReloadPeriodStart(c *state.Cluster, a state.CAState) (since time.Time, last string) {
 	published := a.Since
 	if at := c.TLS.Certificates[state.ClientCertificate].Since; at.After(published) {
 		published = at
@@ -193,20 +195,20 @@ func graceStart(c *state.Cluster, a state.CAState) (since time.Time, last string
 	return since, last
 }
 
-// clientGraceEnd is when the clients' grace period ends. The period is cut short if the CA or a certificate would
-// expire first.
-func clientGraceEnd(c *state.Cluster, a state.CAState) time.Time {
-	since, _ := graceStart(c, a)
+// clientReloadPeriodEnd is when the clients' grace period ends. The period is cut short if the CA or a certificate
+// would expire first.
+func clientReloadPeriodEnd(c *state.Cluster, a state.CAState) time.Time {
+	since, _ := clientReloadPeriodStart(c, a)
 	until := since.Add(certs.ClientGrace(c.Object))
-	if end := latestWaitForClients(c, a); !end.IsZero() && end.Before(until) {
+	if end := clientReloadHardDeadline(c, a); !end.IsZero() && end.Before(until) {
 		return end
 	}
 	return until
 }
 
-// latestWaitForClients is the latest time to wait for clients, because the signer or a certificate that cannot be
-// renewed is about to expire; zero if nothing is.
-func latestWaitForClients(c *state.Cluster, a state.CAState) (end time.Time) {
+// clientReloadHardDeadline is the latest time to wait for clients, because the signing CA or a certificate that cannot
+// be renewed is about to expire; zero if nothing is.
+func clientReloadHardDeadline(c *state.Cluster, a state.CAState) (end time.Time) {
 	sooner := func(at time.Time) {
 		if end.IsZero() || at.Before(end) {
 			end = at
@@ -217,18 +219,20 @@ func latestWaitForClients(c *state.Cluster, a state.CAState) (end time.Time) {
 	case a.Next == nil:
 		sooner(a.Signer.RenewAt)
 	default:
-		sooner(nearEnd(a.Signer.RenewAt, a.Signer.NotAfter))
+		sooner(halfwayToExpiry(a.Signer.RenewAt, a.Signer.NotAfter))
 	}
 	for _, name := range state.CertificateNames() {
 		cert := c.TLS.Certificates[name]
 		if name.Side() == state.ClientSide && cert.Exists && !c.CanIssue(name) {
-			sooner(nearEnd(cert.RenewAt, cert.NotAfter))
+			sooner(halfwayToExpiry(cert.RenewAt, cert.NotAfter))
 		}
 	}
 	return end
 }
 
-// nearEnd is the midpoint between the renewal time and the expiry.
-func nearEnd(renewAt, notAfter time.Time) time.Time { return renewAt.Add(notAfter.Sub(renewAt) / 2) }
+// halfwayToExpiry is the midpoint between the renewal time and the expiry.
+func halfwayToExpiry(renewAt, notAfter time.Time) time.Time {
+	return renewAt.Add(notAfter.Sub(renewAt) / 2)
+}
 
 func caExpired(c *state.Cluster, ca state.CA) bool { return !c.Now.Before(ca.NotAfter) }

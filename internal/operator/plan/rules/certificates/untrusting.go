@@ -23,7 +23,7 @@ func RestartUntrusting(w *planner.Planner) {
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		a := c.TLS.CA(side)
-		if !a.Recorded || len(issuedByOthers(c, side, a)) > 0 {
+		if !a.Recorded || len(secretsIssuedByOtherCA(c, side, a)) > 0 {
 			continue
 		}
 		for _, m := range c.Members {
@@ -31,8 +31,8 @@ func RestartUntrusting(w *planner.Planner) {
 			case m.Pod == nil || m.Pod.Terminating || launch.WhyCannotStart(c, m) != "" ||
 				c.TLS.PodTrusts(*m.Pod, side, a.Signer):
 			case !m.Pod.HasCertificates(), c.Etcd.Serving && !c.TLS.KnowsTrust(*m.Pod):
-			case (c.Etcd.Serving || (health.MajorityReady(c) && servesOldCertificate(c))) &&
-				(side == state.PeerSide || m.Health != state.Unknown || !othersReady(c, m)):
+			case (c.Etcd.Serving || (health.MajorityReady(c) && anyMemberServesOldCertificate(c))) &&
+				(side == state.PeerSide || m.Health != state.Unknown || !areOtherVotersReady(c, m)):
 			default:
 				why := fmt.Sprintf("it trusts only a %s CA that no longer has valid certificates", side)
 				w.Propose(planner.Creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID,
@@ -43,17 +43,17 @@ func RestartUntrusting(w *planner.Planner) {
 	}
 }
 
-// servesOldCertificate reports whether a ready member serves a certificate other than the published one. The kubelet
-// delivers the new one within two minutes.
-func servesOldCertificate(c *state.Cluster) bool {
+// anyMemberServesOldCertificate reports whether a ready member serves a certificate other than the published one. The
+// kubelet delivers the new one within two minutes.
+func anyMemberServesOldCertificate(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !c.TLS.ServesCurrent(m)
 	})
 }
 
-// othersReady reports whether the Pods of all other voters are ready. The kubelet's probe needs no certificate, so it
-// works while the operator is locked out.
-func othersReady(c *state.Cluster, m state.Member) bool {
+// areOtherVotersReady reports whether the Pods of all other voters are ready. The kubelet's probe needs no certificate,
+// so it works while the operator is locked out.
+func areOtherVotersReady(c *state.Cluster, m state.Member) bool {
 	return !slices.ContainsFunc(c.Members, func(other state.Member) bool {
 		return other.ID != m.ID && !other.Learner && (other.Pod == nil || !other.Pod.Ready || other.Pod.Terminating)
 	})

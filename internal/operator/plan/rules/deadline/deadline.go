@@ -21,11 +21,11 @@ import (
 // progress.
 func ReportNoProgress(w *planner.Planner) {
 	c := w.Cluster
-	what := unfinishedWork(w)
+	what := describeUnfinishedWork(w)
 	if what == "" || c.Progressed.IsZero() {
 		return
 	}
-	if left := dueTime(w).Sub(c.Now); left > 0 {
+	if left := progressDeadline(w).Sub(c.Now); left > 0 {
 		w.WakeAfter(left)
 		return
 	}
@@ -35,8 +35,8 @@ func ReportNoProgress(w *planner.Planner) {
 	w.Report(p)
 }
 
-// unfinishedWork says what has not happened yet; empty when the cluster is as specified.
-func unfinishedWork(w *planner.Planner) string {
+// describeUnfinishedWork says what has not happened yet; empty when the cluster is as specified.
+func describeUnfinishedWork(w *planner.Planner) string {
 	c, blockers := w.Cluster, w.Blockers()
 	unhealthy := ""
 	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
@@ -56,34 +56,37 @@ func unfinishedWork(w *planner.Planner) string {
 	}
 }
 
-// dueTime is when the status starts to report the lack of progress. Once it does, only progress clears the report.
-func dueTime(w *planner.Planner) time.Time {
+// progressDeadline is when the status starts to report the lack of progress. Once it does, only progress clears the
+// report.
+func progressDeadline(w *planner.Planner) time.Time {
 	c := w.Cluster
 	inGrace := func(cause state.StallCause) bool { return !cause.Due }
 	patience := reasons.NoProgressAfter
 	switch last := c.Remembered(); {
 	case !last.NoProgressSince.IsZero():
 		return c.Progressed.Add(patience)
-	case seedPodRunning(c):
+	case isFillingNewVolume(c):
 		patience = reasons.NoProgressAfterCopy
 	case slices.ContainsFunc(last.StallCauses, inGrace):
 		patience = reasons.NoProgressAfterGrace
-	case slowWork(c):
+	case isSlowOperationRunning(c):
 		patience = reasons.NoProgressAfterSlowWork
 	}
 	// A repair that is scheduled gets a minute to show its effect.
 	return slices.MaxFunc([]time.Time{c.Progressed.Add(patience), w.ExcusedUntil().Add(time.Minute)}, time.Time.Compare)
 }
 
-// slowWork reports whether something runs that takes long on a large database, and shows no progress until it is done.
-func slowWork(c *state.Cluster) bool {
+// isSlowOperationRunning reports whether something runs that takes long on a large database, and shows no progress
+// until it is done.
+func isSlowOperationRunning(c *state.Cluster) bool {
 	inspects := func(i state.Inspection) bool { return !i.Finished }
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.BusyWithDatabase(c, m) }) ||
 		c.Etcd.Compaction.Running || slices.ContainsFunc(c.Inspections, inspects) || sizing.VolumesGrowing(c)
 }
 
-// seedPodRunning reports whether a restore or a recovery is filling its new volume. Its failures have their own causes.
-func seedPodRunning(c *state.Cluster) bool {
+// isFillingNewVolume reports whether a restore or a recovery is filling its new volume. Its failures have their own
+// causes.
+func isFillingNewVolume(c *state.Cluster) bool {
 	r := c.ActiveReseed()
 	return r != nil && r.SeedPod != nil && !r.SeedPod.Finished && (c.AllVotersHealthy() || !restores.Pending(c))
 }

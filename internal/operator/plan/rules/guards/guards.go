@@ -69,7 +69,7 @@ func StrayVolumes(w *planner.Planner) {
 	if !c.Ephemeral() {
 		return
 	}
-	names := volumeNames(c)
+	names := pvcNamesInUse(c)
 	if len(names) == 0 {
 		return
 	}
@@ -100,7 +100,7 @@ func Ownership(w *planner.Planner) {
 	}
 	if len(damaged) > 0 {
 		w.Report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+state.Abbreviate(damaged)).
-			Do(reasons.CorrectWithoutDeleting.With(unreadableLatchAdvice(w.Cluster))))
+			Do(reasons.CorrectWithoutDeleting.With(unreadableBootstrapRecordAdvice(w.Cluster))))
 	}
 	if !w.Cluster.Formed() {
 		w.End()
@@ -240,8 +240,9 @@ func NoMajority(w *planner.Planner) {
 	w.Report(p.Blocking(planner.Membership | planner.Cleanup))
 }
 
-// volumeNames returns the names of the cluster's PVCs, except those that are retired because their member was removed.
-func volumeNames(c *state.Cluster) []string {
+// pvcNamesInUse returns the names of the cluster's PVCs, except those that are retired because their member was
+// removed.
+func pvcNamesInUse(c *state.Cluster) []string {
 	var names []string
 	for _, m := range c.Members {
 		if m.Volume != nil {
@@ -254,10 +255,10 @@ func volumeNames(c *state.Cluster) []string {
 	return names
 }
 
-// unreadableLatchAdvice is the advice to delete the latch ConfigMap if it is unreadable, because it is then recreated
-// from what the PVCs or Pods record. There is no such advice during a restore or recovery, or without members, because
-// an empty cluster would start.
-func unreadableLatchAdvice(c *state.Cluster) reasons.Action {
+// unreadableBootstrapRecordAdvice is the advice to delete the ConfigMap with the cluster's identity (the latch) if it
+// is unreadable, because it is then recreated from what the PVCs or Pods record. There is no such advice during a
+// restore or recovery, or without members, because an empty cluster would start.
+func unreadableBootstrapRecordAdvice(c *state.Cluster) reasons.Action {
 	name := metadata.LatchName(c.Object.Name)
 	unreadable := func(o state.ForeignObject) bool { return o.Kind == "ConfigMap" && o.Name == name && o.Problem != "" }
 	unfinished := func(r *state.Reseed) bool { return !r.Finished }

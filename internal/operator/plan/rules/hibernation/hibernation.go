@@ -29,7 +29,7 @@ func StopMembers(w *planner.Planner) {
 	if !c.Hibernated() {
 		return
 	}
-	reportLocalVolumes(w)
+	warnOfLocalVolumeLoss(w)
 	switch {
 	case c.Etcd.Listed && c.Learner() != nil:
 		// scale.AdvanceLearner promotes or removes the learner, and forbids all other changes meanwhile.
@@ -43,15 +43,15 @@ func StopMembers(w *planner.Planner) {
 			"member list ("+state.Truncate(c.Etcd.Err, state.MaxQuoted)+")"))
 	default:
 		procedures.CancelUnwantedRemovals(w, 0)
-		stopAll(w)
+		stopMembersInOrder(w)
 	}
 	w.End()
 }
 
-// reportLocalVolumes warns that hibernation endangers local volumes, because an autoscaler deletes an empty node within
-// minutes. The warning comes before the first member stops. Nothing shows whether an autoscaler manages the nodes, and
-// fixed nodes are safe, so this is only a notice.
-func reportLocalVolumes(w *planner.Planner) {
+// warnOfLocalVolumeLoss warns that hibernation endangers local volumes, because an autoscaler deletes an empty node
+// within minutes. The warning comes before the first member stops. Nothing shows whether an autoscaler manages the
+// nodes, and fixed nodes are safe, so this is only a notice.
+func warnOfLocalVolumeLoss(w *planner.Planner) {
 	c := w.Cluster
 	atRisk := func(m state.Member) bool { return m.OnLocalVolume() && !health.LostWithNode(m) }
 	if slices.ContainsFunc(c.Members, atRisk) && !c.StoppedForRollBack() {
@@ -59,15 +59,15 @@ func reportLocalVolumes(w *planner.Planner) {
 	}
 }
 
-// stopAll stops one member at a time, and waits for their Pods to terminate.
-func stopAll(w *planner.Planner) {
+// stopMembersInOrder stops one member at a time, and waits for their Pods to terminate.
+func stopMembersInOrder(w *planner.Planner) {
 	c := w.Cluster
 	running, ending, hint := findPodsToStop(w)
 	if len(running) > 0 && (w.Step() != nil || w.Forbids(planner.Creation)) {
 		return // something else comes first, or a problem reported above blocks it
 	}
 	all := len(running)
-	running = slices.DeleteFunc(running, func(m state.Member) bool { return mustRun(w, m) })
+	running = slices.DeleteFunc(running, func(m state.Member) bool { return reportIfMemberCannotStop(w, m) })
 	if len(running) < all && c.Etcd.Listed {
 		return // the quorum is kept until every member can be stopped
 	}
@@ -85,9 +85,10 @@ func stopAll(w *planner.Planner) {
 	}
 }
 
-// mustRun reports whether the member must not be stopped now, and if so, reports the reason as a problem.
-func mustRun(w *planner.Planner, m state.Member) bool {
-	p := stopProblem(w.Cluster, m)
+// reportIfMemberCannotStop reports whether the member must not be stopped now, and if so, reports the reason as a
+// problem.
+func reportIfMemberCannotStop(w *planner.Planner, m state.Member) bool {
+	p := problemPreventingStop(w.Cluster, m)
 	if p != nil {
 		w.Report(*p)
 	}
@@ -128,21 +129,22 @@ func compareStopOrder(c *state.Cluster, a, b state.Member) int {
 	return drift.CompareLeaderLast(c, a, b)
 }
 
-// stopProblem says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
-// the member is not yet marked so that it never starts without its data. The result is nil if the Pod may be stopped.
-func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
+// problemPreventingStop says why the member's Pod must not be stopped now, and what to do about it: its data would be
+// lost, or the member is not yet marked so that it never starts without its data. The result is nil if the Pod may be
+// stopped.
+func problemPreventingStop(c *state.Cluster, m state.Member) *reasons.Problem {
 	because := func(why string, do reasons.Action) *reasons.Problem {
 		return new(reasons.Wait(v1alpha1.ReasonHibernating, m.Name+" cannot be stopped because "+why).Do(do))
 	}
 	switch v := m.Volume; {
 	case v == nil:
-		return because("its PVC cannot be found", wakeAdvice(c, m))
+		return because("its PVC cannot be found", wakeClusterAdvice(c, m))
 	case v.Terminating:
-		return because("its PVC "+v.Name+" is being deleted and would disappear with its Pod", wakeAdvice(c, m))
+		return because("its PVC "+v.Name+" is being deleted and would disappear with its Pod", wakeClusterAdvice(c, m))
 	case v.WhyUnusable() != "":
-		return because("only its Pod holds the data: "+v.WhyUnusable(), wakeAdvice(c, m))
+		return because("only its Pod holds the data: "+v.WhyUnusable(), wakeClusterAdvice(c, m))
 	case v.Retired, v.Rebound():
-		return because("its PVC "+v.Name+" no longer belongs to it", wakeAdvice(c, m))
+		return because("its PVC "+v.Name+" no longer belongs to it", wakeClusterAdvice(c, m))
 	case c.Etcd.Listed && m.Pod.Running && !m.Sealed():
 		return because("it has just started", reasons.NoAction)
 	default:
@@ -150,9 +152,9 @@ func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
 	}
 }
 
-// wakeAdvice is the advice for a member that must not be stopped. The member is only replaced while the cluster is
-// awake, and not always automatically.
-func wakeAdvice(c *state.Cluster, m state.Member) reasons.Action {
+// wakeClusterAdvice is the advice for a member that must not be stopped. The member is only replaced while the cluster
+// is awake, and not always automatically.
+func wakeClusterAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	switch why := health.WhyEndangered(c, m); {
 	case why == "" && m.Volume == nil: // it is there, but cannot be read
 		return reasons.WakeUntilReadable

@@ -34,7 +34,7 @@ func MoveFromUnfit(w *planner.Planner) {
 		return
 	}
 	to := leadership.Successor(c, *leader, false)
-	if to == nil || !leadership.MeritOf(c, *to).FarAbove(leadership.MeritOf(c, *leader)) || !linkedForNewLeader(w) {
+	if to == nil || !leadership.MeritOf(c, *to).FarAbove(leadership.MeritOf(c, *leader)) || !confirmFollowersConnected(w) {
 		return
 	}
 	why := leader.Name + " is slow"
@@ -57,7 +57,7 @@ func MoveFromStopping(w *planner.Planner) {
 		!health.ProjectQuorum(c, quorum.None, 0).Allowed {
 		return
 	}
-	if to := leadership.Successor(c, *leader, true); to != nil && !lacksFollowerLink(w, *to) {
+	if to := leadership.Successor(c, *leader, true); to != nil && !isCutOffFromAnotherFollower(w, *to) {
 		w.Propose(planner.Leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
 			v1alpha1.ReasonMovingLeader, leader.Name+" is stopping")
 	}
@@ -80,21 +80,22 @@ func MoveToPreferred(w *planner.Planner) {
 		return
 	}
 	leader, to := c.MemberByID(c.Etcd.Leader), c.Voters()[slices.Index(voters, name)]
-	if leader == nil || !stepCanWait(w) {
+	if leader == nil || !canPostponeProposedStep(w) {
 		return
 	}
-	if why := cmp.Or(whyCannotLead(c, *leader, to), whyLeaderStays(w, *leader)); why != "" {
+	if why := cmp.Or(whyCannotLead(c, *leader, to), whyLeaderTransferMustWait(w, *leader)); why != "" {
 		w.Report(reasons.Note(v1alpha1.ReasonMovingLeader, name+" cannot become the leader as requested, because "+why).
 			Of(name))
-	} else if linkedForNewLeader(w) {
+	} else if confirmFollowersConnected(w) {
 		w.WithdrawStep()
 		w.Propose(planner.Leadership, steps.MoveLeader{From: leader.Name, To: name, FromID: leader.ID, ToID: to.ID},
 			v1alpha1.ReasonMovingLeader, "the preferred leader is "+name)
 	}
 }
 
-// stepCanWait reports whether the decision's step, if any, belongs to a rollout or a scale-up, or is being refused.
-func stepCanWait(w *planner.Planner) bool {
+// canPostponeProposedStep reports whether the decision's step, if any, may be postponed for a leadership transfer: it
+// belongs to a rollout or a scale-up, or Kubernetes is refusing new Pods anyway.
+func canPostponeProposedStep(w *planner.Planner) bool {
 	_, moving := w.Step().(steps.MoveLeader)
 	return !moving && (w.Step() == nil || templates.PodRefusal(w.Cluster) != nil || slices.Contains([]string{
 		v1alpha1.ReasonRollingOut, v1alpha1.ReasonUpgrading, v1alpha1.ReasonDowngrading, v1alpha1.ReasonResizing,
@@ -102,9 +103,9 @@ func stepCanWait(w *planner.Planner) bool {
 	}, w.Activity()))
 }
 
-// whyLeaderStays says what must finish before a requested leadership transfer; empty if nothing must. Such work chooses
-// the leader itself, and so would undo the transfer.
-func whyLeaderStays(w *planner.Planner, leader state.Member) string {
+// whyLeaderTransferMustWait says what must finish before a requested leadership transfer; empty if nothing must. Such
+// work chooses the leader itself, and so would undo the transfer.
+func whyLeaderTransferMustWait(w *planner.Planner, leader state.Member) string {
 	busy := func(reason string) bool { return w.Activity() == reason || w.WaitsFor(reason) }
 	switch {
 	case !w.Cluster.Etcd.Serving || leader.Health != state.Healthy ||
@@ -123,9 +124,9 @@ func whyLeaderStays(w *planner.Planner, leader state.Member) string {
 	}
 }
 
-// linkedForNewLeader reports whether the followers are connected to each other, so that any of them could lead. If not,
-// it reports the missing connection as a note.
-func linkedForNewLeader(w *planner.Planner) bool {
+// confirmFollowersConnected reports whether the followers are connected to each other, so that any of them could lead.
+// If not, it reports the missing connection as a note.
+func confirmFollowersConnected(w *planner.Planner) bool {
 	missing := procedures.AwaitLinks(w, w.Cluster.Etcd.Leader, v1alpha1.ReasonMovingLeader)
 	if missing != "" {
 		w.Report(reasons.Note(v1alpha1.ReasonMovingLeader,
@@ -143,15 +144,16 @@ func whyCannotLead(c *state.Cluster, leader, m state.Member) string {
 		return "it is slow, or requests were while it led"
 	case !leadership.StaysInPlace(c, m) || leadership.MeritOf(c, m) <= leadership.MeritOf(c, leader):
 		return "it or its node is about to stop"
-	case stopsEvenAsLeader(c, m):
+	case wouldBeRestartedEvenAsLeader(c, m):
 		return "it must be restarted or replaced first: " + drift.NeedOf(c, m).Why
 	default:
 		return ""
 	}
 }
 
-// stopsEvenAsLeader reports whether the voter is the next one that a rollout stops, although the leader comes last.
-func stopsEvenAsLeader(c *state.Cluster, m state.Member) bool {
+// wouldBeRestartedEvenAsLeader reports whether the voter is the next one that a rollout stops, although the leader
+// comes last.
+func wouldBeRestartedEvenAsLeader(c *state.Cluster, m state.Member) bool {
 	leading := *c
 	leading.Etcd.Leader = m.ID
 	next, _ := drift.NextToChange(&leading)
@@ -159,9 +161,10 @@ func stopsEvenAsLeader(c *state.Cluster, m state.Member) bool {
 	return (next.ID == m.ID && !stalled) || trust.RejectsJoiners(c, m)
 }
 
-// lacksFollowerLink reports whether the follower is known to have lost its connection to another follower. Unlike
-// linkedForNewLeader, it does not wait for connections in an unknown state, so it suits a transfer that cannot wait.
-func lacksFollowerLink(w *planner.Planner, m state.Member) bool {
+// isCutOffFromAnotherFollower reports whether the follower is known to have lost its connection to another follower.
+// Unlike confirmFollowersConnected, it does not wait for connections in an unknown state, so it suits a transfer that
+// cannot wait.
+func isCutOffFromAnotherFollower(w *planner.Planner, m state.Member) bool {
 	links := leadership.FollowerLinks(w.Cluster, w.Cluster.Etcd.Leader)
 	w.Signals.Needs.Links = w.Signals.Needs.Links || (len(links) > 0 && !w.Cluster.Etcd.LinksRead)
 	for _, l := range links {

@@ -32,8 +32,8 @@ func ApplyAliasEndpoints(w *planner.Planner) {
 	paused := ptr.Deref(c.Object.Spec.Paused, false)
 	wanted := aliases.DNSProbe(c)
 	for _, a := range c.Aliases {
-		if (paused && aliases.HasSlice(c, a)) || (!paused && needsSlice(c, a)) {
-			wanted = append(wanted, routedAlias(a))
+		if (paused && aliases.HasSlice(c, a)) || (!paused && needsEndpointSlice(c, a)) {
+			wanted = append(wanted, aliasForEndpointSlice(a))
 		}
 		if a.Foreign {
 			w.WakeAfter(aliasPoll)
@@ -47,8 +47,8 @@ func ApplyAliasEndpoints(w *planner.Planner) {
 	}
 }
 
-// needsSlice reports whether the alias should have an EndpointSlice now.
-func needsSlice(c *state.Cluster, a state.Alias) bool {
+// needsEndpointSlice reports whether the alias should have an EndpointSlice now.
+func needsEndpointSlice(c *state.Cluster, a state.Alias) bool {
 	switch {
 	case !aliases.MayRoute(c, a):
 		return false
@@ -66,8 +66,8 @@ func needsSlice(c *state.Cluster, a state.Alias) bool {
 	}
 }
 
-// routedAlias returns the alias as it is published in its EndpointSlice, which may be without its Pod names.
-func routedAlias(a state.Alias) state.Alias {
+// aliasForEndpointSlice returns the alias as it is published in its EndpointSlice, which may be without its Pod names.
+func aliasForEndpointSlice(a state.Alias) state.Alias {
 	// Invariant: no Pod name leads to a member while something that removes unknown members uses these names.
 	if a.Manager.Kind != "" {
 		a.PodNames = nil

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// FinishDrains puts members back into the Services when their removal is no longer due, or when a rule, such as
-// guards.Paused, has ended the evaluation before the rules that normally do that. It stops and starts nothing, and
-// applies no edit of the spec.
+// FinishDrains puts members back into the Services when the operator no longer plans to remove them, or when a rule,
+// such as guards.Paused, has ended the evaluation before the rules that normally do that. It stops and starts nothing,
+// and applies no edit of the spec.
 //
 // Invariant: a healthy member does not stay out of the Services because of a step that no longer continues.
 func FinishDrains(w *planner.Planner) {
@@ -23,7 +23,7 @@ func FinishDrains(w *planner.Planner) {
 	skipped := w.HasEnded() && !w.HasEnsure(steps.ApplyServices{}) // ApplyServicesAndRecords has not run
 	for _, m := range c.Members {
 		if m.Pod != nil && m.Pod.Withdrawn && m.ID != w.Removing && (skipped || traffic.WithdrawnForRemoval(m)) {
-			labelRole(w, m)
+			updateVoterLabels(w, m)
 		}
 	}
 	if w.HasEnded() && slices.ContainsFunc(c.Members, state.Member.AwaitsDefragmentation) {
@@ -31,13 +31,13 @@ func FinishDrains(w *planner.Planner) {
 		procedures.ReadmitToServices(w, 0)
 	}
 	if skipped && c.Steered {
-		reopenServices(w)
+		returnMembersToServices(w)
 	}
 }
 
-// reopenServices lets the Services select members again that were left out, unless they are still slow or being
-// defragmented. It leaves no additional member out.
-func reopenServices(w *planner.Planner) {
+// returnMembersToServices lets the Services select members again that were left out, unless they are still slow or
+// being defragmented. It leaves no additional member out.
+func returnMembersToServices(w *planner.Planner) {
 	var avoid []int
 	for _, m := range w.Cluster.Members {
 		switch {

@@ -20,27 +20,29 @@ import (
 )
 
 // ApplyServicesAndRecords keeps the Services, the NetworkPolicy, labels and owner references up to date, and records on
-// each PVC where its member runs. It also seals each member that has started, so that the member never starts without
+// each PVC where its member runs. It also marks each member that has started, so that the member never starts without
 // its data. No other rule can forbid these steps.
 func ApplyServicesAndRecords(w *planner.Planner) {
 	c := w.Cluster
 	http := c.HTTPPorts(metadata.HTTPPort(c.Object))
 	if c.Latch != nil || len(c.Members) == 0 {
-		w.Ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
-			Prune: noMemberRelocates(c) || c.ActiveReseed().Kind() == state.KindTakeover,
-			Avoid: steerClients(w), Terminating: terminatingSlots(c), StandIn: health.HasStandIn(c), HTTPPorts: http})
+		w.Ensure(steps.ApplyServices{Clients: c.Formed(), Slots: ordinalsWithMemberService(c),
+			Aliases: operatorOwnedAliases(c),
+			Prune:   noMemberRelocates(c) || c.ActiveReseed().Kind() == state.KindTakeover,
+			Avoid:   excludeMembersFromServices(w), Terminating: ordinalsOfTerminatingEndpoints(c),
+			StandIn: health.HasStandIn(c), HTTPPorts: http})
 	}
 	w.Ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})
 	w.Ensure(steps.ApplyMetadata{})
-	applyOwners(w)
+	applyOwnerReferences(w)
 	procedures.ReleaseData(w)
 	for _, m := range c.Members {
-		if m.Volume != nil && m.Pod != nil && placementRecordOutdated(m) {
+		if m.Volume != nil && m.Pod != nil && recordedNodeOrPVOutdated(m) {
 			w.Ensure(steps.RecordPlacement{
 				Volume: m.Volume.Name, PersistentVolume: m.Volume.PersistentVolume, Node: m.Pod.Node,
 			})
 		}
-		if record, differs := drainRecord(c, m); differs {
+		if record, differs := nodeDrainRecordUpdate(c, m); differs {
 			w.Ensure(record)
 		}
 		if trust.PeerURLUnrecorded(m) {
@@ -50,9 +52,9 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 			w.Ensure(steps.Adopt{Member: m.Name, PodUID: m.Pod.UID})
 		}
 		if !traffic.WithdrawnForRemoval(m) { // FinishDrains knows whether the removal is still due
-			labelRole(w, m)
+			updateVoterLabels(w, m)
 		}
-		if mayBeSealed(c, m) && !m.Sealed() {
+		if isConfirmedRunningWithData(c, m) && !m.Sealed() {
 			w.Ensure(steps.Seal{
 				Member: m.Name, Incarnation: launch.Incarnation(c, m), PodUID: m.Pod.UID, Volume: m.VolumeName(),
 				Restarts: m.Pod.Restarts,
@@ -68,9 +70,9 @@ func noMemberRelocates(c *state.Cluster) bool {
 	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
 }
 
-// serviceSlots returns the ordinals that get a Service of their own: those of the voters, and 0 while a single member
-// is being relocated.
-func serviceSlots(c *state.Cluster) []int {
+// ordinalsWithMemberService returns the ordinals that get a Service of their own: those of the voters, and 0 while a
+// single member is being relocated.
+func ordinalsWithMemberService(c *state.Cluster) []int {
 	if !c.Formed() {
 		return nil
 	}
@@ -85,9 +87,9 @@ func serviceSlots(c *state.Cluster) []int {
 	return slices.Compact(slots)
 }
 
-// ownAliases returns the aliases (extra Service names) whose Service the operator creates, because no one else has.
-// Until the cluster has formed, that is at most the name with which a takeover tests DNS.
-func ownAliases(c *state.Cluster) []state.Alias {
+// operatorOwnedAliases returns the aliases (extra Service names) whose Service the operator creates, because no one
+// else has. Until the cluster has formed, that is at most the name with which a takeover tests DNS.
+func operatorOwnedAliases(c *state.Cluster) []state.Alias {
 	own := aliases.DNSProbe(c)
 	for _, a := range c.Aliases {
 		if !a.Foreign && c.Formed() {
@@ -97,14 +99,14 @@ func ownAliases(c *state.Cluster) []state.Alias {
 	return own
 }
 
-// mayBeSealed reports whether the member may be marked so that it never starts without its data (sealed). That needs
-// proof that it runs with its data: etcd lists its client URLs, and it answers with its own ID. A member that never ran
-// must not be sealed, because it could then never start.
-func mayBeSealed(c *state.Cluster, m state.Member) bool {
+// isConfirmedRunningWithData reports whether the member may be marked so that it never starts without its data
+// (sealed). That needs proof that it runs with its data: etcd lists its client URLs, and it answers with its own ID. A
+// member that never ran must not be sealed, because it could then never start.
+func isConfirmedRunningWithData(c *state.Cluster, m state.Member) bool {
 	return m.Listed && m.Started && m.Pod != nil && !m.Pod.Terminating && c.Answers(m)
 }
 
-func placementRecordOutdated(m state.Member) bool {
+func recordedNodeOrPVOutdated(m state.Member) bool {
 	v := m.Volume
 	if m.Pod.Node == "" || v.PersistentVolume == "" || v.Rebound() {
 		return false
@@ -112,24 +114,25 @@ func placementRecordOutdated(m state.Member) bool {
 	return v.RecordedPersistentVolume == "" || v.Node != m.Pod.Node
 }
 
-// applyOwners makes the EtcdCluster the owner of the volumes and the records if reclaimPolicy is Delete. If they have
-// no owner, it keeps other tools from mistaking them for their own.
-func applyOwners(w *planner.Planner) {
+// applyOwnerReferences makes the EtcdCluster the owner of the volumes and the records if reclaimPolicy is Delete. If
+// they have no owner, it keeps other tools from mistaking them for their own.
+func applyOwnerReferences(w *planner.Planner) {
 	if differ := volumes.OwnersDiffer(w.Cluster); (differ && volumes.ClusterOwnsData(w.Cluster)) ||
 		(!differ && prunableByOtherTools(w.Cluster)) {
 		w.Ensure(steps.ApplyOwners{Owned: volumes.ClusterOwnsData(w.Cluster)})
 	}
 }
 
-// prunableByOtherTools reports whether another tool may delete the latch or a volume; see metadata.InstanceLabel.
+// prunableByOtherTools reports whether another tool may delete the bootstrap ConfigMap or a PVC; see
+// metadata.InstanceLabel.
 func prunableByOtherTools(c *state.Cluster) bool {
 	return (c.Latch != nil && c.Latch.Prunable) ||
 		slices.ContainsFunc(volumes.All(c), func(v state.Volume) bool { return v.Prunable })
 }
 
-// drainRecord returns what the member's PVC should record about its node, which may later be down or deleted. It
-// reports false if the PVC records that already.
-func drainRecord(c *state.Cluster, m state.Member) (steps.RecordDrain, bool) {
+// nodeDrainRecordUpdate returns what the member's PVC should record about its node, which may later be down or deleted.
+// It reports false if the PVC records that already.
+func nodeDrainRecordUpdate(c *state.Cluster, m state.Member) (steps.RecordDrain, bool) {
 	if m.Volume == nil || m.Volume.Terminating {
 		return steps.RecordDrain{}, false
 	}

@@ -31,8 +31,8 @@ func ApplyPeerAddresses(w *planner.Planner) {
 	if !w.HasEnsure(steps.ApplyServices{}) {
 		return
 	}
-	slots := peerSlots(c)
-	if whyNoPeerAddresses(c, slots) != "" {
+	slots := ordinalsWithPeerService(c)
+	if whyNoPeerServices(c, slots) != "" {
 		slots = nil
 	}
 	w.Ensure(steps.ApplyPeerAddresses{Slots: slots, HTTPPorts: c.HTTPPorts(metadata.HTTPPort(c.Object))})
@@ -40,15 +40,15 @@ func ApplyPeerAddresses(w *planner.Planner) {
 
 // CheckPeerAddresses says why a cluster that should have stable peer addresses has none.
 func CheckPeerAddresses(c *state.Cluster, report planner.Reporter) {
-	if why := whyNoPeerAddresses(c, peerSlots(c)); why != "" {
+	if why := whyNoPeerServices(c, ordinalsWithPeerService(c)); why != "" {
 		report(reasons.NoPeerAddresses.With(why))
 	}
 }
 
-// peerSlots returns the ordinals that get a stable peer address: those that have or will have a member, and the one
-// that a relocation would use. A single member gets none, not even while it is relocated: DNS would keep their
-// addresses when they are deleted a moment later.
-func peerSlots(c *state.Cluster) []int {
+// ordinalsWithPeerService returns the ordinals that get a stable peer address: those that have or will have a member,
+// and the one that a relocation would use. A single member gets none, not even while it is relocated: DNS would keep
+// their addresses when they are deleted a moment later.
+func ordinalsWithPeerService(c *state.Cluster) []int {
 	off := ptr.Deref(c.Object.Spec.PeerAddresses, c.DefaultPeerAddresses) == v1alpha1.PeerAddressesPodsOnly
 	if off || (c.Replicas() == 1 && (len(c.Members) <= 1 || len(c.PeerAddresses) == 0)) {
 		return nil
@@ -65,9 +65,9 @@ func peerSlots(c *state.Cluster) []int {
 	return slots
 }
 
-// whyNoPeerAddresses says why the Services for stable peer addresses are not created, such as a name conflict or a
+// whyNoPeerServices says why the Services for stable peer addresses are not created, such as a name conflict or a
 // tight ResourceQuota; empty if nothing is in the way.
-func whyNoPeerAddresses(c *state.Cluster, slots []int) string {
+func whyNoPeerServices(c *state.Cluster, slots []int) string {
 	for _, slot := range slots {
 		if name := metadata.PeerAddressName(c.Object.Name, slot); slices.Contains(certs.Aliases(c.Object), name) {
 			return "the alias " + name + " has the name of one of their Services"
@@ -79,16 +79,16 @@ func whyNoPeerAddresses(c *state.Cluster, slots []int) string {
 	case c.QuotasUnknown:
 		return "the operator had no permission to list ResourceQuotas when it started"
 	}
-	if tight := findTightQuota(c, slots); tight != "" {
+	if tight := findNearlyFullServiceQuota(c, slots); tight != "" {
 		return fmt.Sprintf("they would leave fewer than %d Services free in ResourceQuota %s, and spec.peerAddresses is "+
 			"not set to Stable", freeToBegin, tight)
 	}
 	return ""
 }
 
-// findTightQuota names a ResourceQuota in which the peer Services for these ordinals would leave too few Services free;
-// empty if there is none.
-func findTightQuota(c *state.Cluster, slots []int) string {
+// findNearlyFullServiceQuota names a ResourceQuota in which the peer Services for these ordinals would leave too few
+// Services free; empty if there is none.
+func findNearlyFullServiceQuota(c *state.Cluster, slots []int) string {
 	needed := int64(freeToBegin)
 	if len(c.PeerAddresses) > 0 {
 		needed = freeToStay

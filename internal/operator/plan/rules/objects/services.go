@@ -15,19 +15,19 @@ import (
 // labelPoll is how soon Pod labels that could not be set are tried again.
 const labelPoll = time.Second
 
-// steerClients keeps clients away from members that are slow, being defragmented or about to be removed. It labels the
-// Pods, and returns the ordinals that the Services can now leave out. A selector cannot exclude a Pod, so it is the
-// other Pods that get the label. The next Pod of an avoided member is then left out from its start.
+// excludeMembersFromServices keeps clients away from members that are slow, being defragmented or about to be removed.
+// It labels the Pods, and returns the ordinals that the Services can now leave out. A selector cannot exclude a Pod, so
+// it is the other Pods that get the label. The next Pod of an avoided member is then left out from its start.
 //
 // Invariant: no Service selects by the label before a majority of the voters is seen to have it, nor while it would
 // leave out all the others that are ready.
-func steerClients(w *planner.Planner) []int {
-	c, avoid := w.Cluster, keptFromClients(w.Cluster)
+func excludeMembersFromServices(w *planner.Planner) []int {
+	c, avoid := w.Cluster, votersToExcludeFromServices(w.Cluster)
 	for _, m := range c.Members {
 		if m.Pod == nil || (m.Pod.Terminating && !traffic.StillDraining(c, m)) { // such a Pod stays a terminating endpoint
 			continue
 		}
-		if label := clientsLabel(c, m, avoid); label != m.Pod.Clients {
+		if label := clientRoutingLabelValue(c, m, avoid); label != m.Pod.Clients {
 			w.Ensure(steps.LabelForClients{Member: m.Name, PodUID: m.Pod.UID, Clients: label})
 			w.WakeAfter(labelPoll)
 		}
@@ -50,12 +50,12 @@ func steerClients(w *planner.Planner) []int {
 	return slots
 }
 
-// sharesDrain reports whether the voter is the next that a scale-down removes, after a voter that is being stopped now.
-// Both leave the Services at the same time, so that clients do not move from one to the other, and need to move only
-// once.
+// isNextToLeaveInScaleDown reports whether the voter is the next that a scale-down removes, after a voter that is being
+// stopped now. Both leave the Services at the same time, so that clients do not move from one to the other, and need to
+// move only once.
 //
 // Invariant: the voter keeps its vote and its place in the PDB, and returns as soon as a voter that stays is unhealthy.
-func sharesDrain(c *state.Cluster, m state.Member) bool {
+func isNextToLeaveInScaleDown(c *state.Cluster, m state.Member) bool {
 	draining := func(other state.Member) bool { return traffic.StillDraining(c, other) }
 	if !c.Etcd.Listed || (!m.Avoided && !slices.ContainsFunc(c.Members, draining)) {
 		return false
@@ -65,9 +65,9 @@ func sharesDrain(c *state.Cluster, m state.Member) bool {
 		!slices.ContainsFunc(running, func(v state.Member) bool { return v.Health != state.Healthy })
 }
 
-// clientsLabel returns the value of the Pod label that says whether the Services may send clients to the member. The
-// label is never removed, because a Service may still select by it.
-func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
+// clientRoutingLabelValue returns the value of the Pod label that says whether the Services may send clients to the
+// member. The label is never removed, because a Service may still select by it.
+func clientRoutingLabelValue(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
 	switch avoided := traffic.Includes(avoid, m); {
 	case avoided && neverHadClients(m):
 		return ""
@@ -86,12 +86,12 @@ func neverHadClients(m state.Member) bool {
 	return m.Pod.Clients == "" && (m.Avoided || (!m.Pod.Ready && !m.Pod.WasReady))
 }
 
-// keptFromClients returns the voters that the Services should leave out: the slow ones and, within the limit of
-// traffic.MaxAvoided, a voter that is being defragmented or is the next to be removed.
-func keptFromClients(c *state.Cluster) []state.Member {
+// votersToExcludeFromServices returns the voters that the Services should leave out: the slow ones and, within the
+// limit of traffic.MaxAvoided, a voter that is being defragmented or is the next to be removed.
+func votersToExcludeFromServices(c *state.Cluster) []state.Member {
 	avoid := traffic.SlowVotersToAvoid(c)
 	for _, m := range c.Members {
-		if (m.AwaitsDefragmentation() || sharesDrain(c, m)) && len(avoid) < traffic.MaxAvoided(c) &&
+		if (m.AwaitsDefragmentation() || isNextToLeaveInScaleDown(c, m)) && len(avoid) < traffic.MaxAvoided(c) &&
 			!traffic.Includes(avoid, m) {
 			avoid = append(avoid, m)
 		}
@@ -99,15 +99,16 @@ func keptFromClients(c *state.Cluster) []state.Member {
 	return avoid
 }
 
-// labelRole keeps a voter's Pod in the Services and the PDB, unless it is unsafe or about to be stopped.
-func labelRole(w *planner.Planner, m state.Member) {
+// updateVoterLabels sets the Pod labels that keep a voter in the Services and the PDB. It takes the Pod out if the
+// member could be a second leader, or is about to be stopped.
+func updateVoterLabels(w *planner.Planner, m state.Member) {
 	switch p := m.Pod; {
 	case p == nil:
 	case unsafeForClients(w.Cluster, m):
 		if p.Voter && !p.Withdrawn {
 			w.Ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID})
 		}
-	case staysAsTerminating(w.Cluster, m):
+	case staysTerminatingEndpoint(w.Cluster, m):
 		if p.HasServiceLabel && p.Running {
 			w.Ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID, OwnServiceOnly: true})
 		}
@@ -120,23 +121,23 @@ func labelRole(w *planner.Planner, m state.Member) {
 	}
 }
 
-// terminatingSlots returns the ordinals of the voters whose deleted Pods stay in the shared Services as terminating
-// endpoints; see staysAsTerminating.
-func terminatingSlots(c *state.Cluster) (slots []int) {
+// ordinalsOfTerminatingEndpoints returns the ordinals of the voters whose deleted Pods stay in the shared Services as
+// terminating endpoints; see staysTerminatingEndpoint.
+func ordinalsOfTerminatingEndpoints(c *state.Cluster) (slots []int) {
 	for _, m := range c.Voters() {
-		if staysAsTerminating(c, m) {
+		if staysTerminatingEndpoint(c, m) {
 			slots = append(slots, m.Slot)
 		}
 	}
 	return slots
 }
 
-// staysAsTerminating reports whether the Services that the member shares with others keep its deleted Pod as a
+// staysTerminatingEndpoint reports whether the Services that the member shares with others keep its deleted Pod as a
 // terminating endpoint. Some proxies, such as Cilium's, reset the connections to an endpoint that is no longer listed.
 //
 // Invariant: those Services have another ready Pod, so they do not fall back to the terminating one. The member's own
 // Service never has another Pod.
-func staysAsTerminating(c *state.Cluster, m state.Member) bool {
+func staysTerminatingEndpoint(c *state.Cluster, m state.Member) bool {
 	return traffic.AboutToStop(c, m) && m.Pod.Terminating && traffic.OthersTakeClients(c, m)
 }
 

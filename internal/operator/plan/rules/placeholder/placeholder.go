@@ -25,27 +25,27 @@ const retryInterval = 15 * time.Second
 // Invariant: no placeholder exists while a voter restarts, because it could take that voter's node or quota.
 func Reconcile(w *planner.Planner) {
 	c := w.Cluster
-	var wanted []choices
+	var wanted []placeholderAlternatives
 	if !w.HasEnded() && c.Etcd.Listed && !c.Hibernated() && !isVoterRestarting(w) {
-		wanted = requestsForReplacements(w)
+		wanted = placeholdersForReplacements(w)
 		if len(wanted) == 0 { // a member has only one placeholder, and no rollout continues before the repair
-			wanted = requestsForSeparation(c)
+			wanted = placeholdersForAntiAffinity(c)
 		}
 	}
 	for _, p := range c.Placeholders {
-		isWanted := slices.ContainsFunc(wanted, func(list choices) bool { return list[0].Member == p.Member })
+		isWanted := slices.ContainsFunc(wanted, func(list placeholderAlternatives) bool { return list[0].Member == p.Member })
 		if !isWanted && !p.Terminating {
 			w.Ensure(steps.DeleteHelper{Name: p.Pod, UID: p.UID})
 		}
 	}
 	for _, list := range wanted {
-		ensurePlaceholder(w, list)
+		reconcilePlaceholderPod(w, list)
 	}
 }
 
-// choices lists the alternatives for one member's placeholder Pod: one request for each Pod template that the member
-// could get.
-type choices []state.PlaceholderRequest
+// placeholderAlternatives lists the alternatives for one member's placeholder Pod: one request for each Pod template
+// that the member could get.
+type placeholderAlternatives []state.PlaceholderRequest
 
 // isVoterRestarting reports whether a voter that is not lost has no Pod on a node, or is about to lose it.
 func isVoterRestarting(w *planner.Planner) bool {
@@ -56,7 +56,7 @@ func isVoterRestarting(w *planner.Planner) bool {
 	})
 }
 
-func requestsForReplacements(w *planner.Planner) (wanted []choices) {
+func placeholdersForReplacements(w *planner.Planner) (wanted []placeholderAlternatives) {
 	c := w.Cluster
 	var leaving []state.Member
 	for _, m := range c.Voters() {
@@ -69,12 +69,12 @@ func requestsForReplacements(w *planner.Planner) (wanted []choices) {
 		}
 	}
 	for _, m := range leaving {
-		// Invariant: a placeholder preempts applications only when the new member would too, and the replacement follows at
-		// once.
+		// Invariant: a placeholder Pod preempts other workloads only when the new member's Pod would too, and the replacement
+		// follows at once.
 		preempts := health.AwaitsOnlyProof(c, m) && c.ReplacementDryRun.Passes()
 		spec := state.PlaceholderRequest{Member: m.Name, Leaving: state.Names(leaving), Preempts: preempts}
 		spec.HasRoom = len(leaving) == 1 && member.HasRoomWithoutPreemption(c, state.Replacement)
-		var list choices
+		var list placeholderAlternatives
 		if member.Unproven(c) && !c.RoomOnlyForSpec {
 			proven := spec
 			proven.Template = c.Latch.Template
@@ -86,7 +86,7 @@ func requestsForReplacements(w *planner.Planner) (wanted []choices) {
 	return wanted
 }
 
-func requestsForSeparation(c *state.Cluster) (wanted []choices) {
+func placeholdersForAntiAffinity(c *state.Cluster) (wanted []placeholderAlternatives) {
 	if !templates.AsksForNodes(c) || templates.AttemptingVoter(c) != nil {
 		return nil
 	}
@@ -94,16 +94,16 @@ func requestsForSeparation(c *state.Cluster) (wanted []choices) {
 	// Invariant: the placeholders preempt applications only when the rollout would, because existing nodes fit all voters.
 	preempts := !slices.ContainsFunc(moving, func(m state.Member) bool { return templates.NeedsNewNode(c, m) })
 	for _, m := range moving {
-		wanted = append(wanted, choices{{
+		wanted = append(wanted, placeholderAlternatives{{
 			Member: m.Name, Leaving: state.Names(moving), Nodes: m.Volume.PV.Move.Nodes, Preempts: preempts,
 		}})
 	}
 	return wanted
 }
 
-// ensurePlaceholder creates or recreates one member's placeholder Pod. If one template is refused or gets no node, the
-// other is tried, as it would be for the new member.
-func ensurePlaceholder(w *planner.Planner, list choices) {
+// reconcilePlaceholderPod creates or recreates one member's placeholder Pod. If one template is refused or gets no
+// node, the other is tried, as it would be for the new member.
+func reconcilePlaceholderPod(w *planner.Planner, list placeholderAlternatives) {
 	c := w.Cluster
 	p := c.PlaceholderOf(list[0].Member)
 	if p == nil {

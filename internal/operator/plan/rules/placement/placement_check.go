@@ -13,10 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckCrowdedByDrain warns when one node runs a majority of the voters, and restarting a member would spread them
+// CheckMajorityOnOneNode warns when one node runs a majority of the voters, and restarting a member would spread them
 // again. A node drain leaves the members like that if their volumes can move, and Kubernetes never moves a Pod back.
 // The warning appears during other work too, which may be stalled.
-func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
+func CheckMajorityOnOneNode(c *state.Cluster, report planner.Reporter) {
 	movable := c.MembersWith(func(m state.Member) bool {
 		return slices.Contains(c.Movable, m.Name) && health.WhyEndangered(c, m) == ""
 	})
@@ -29,10 +29,10 @@ func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
 		Do(reasons.RestartToSpread.With(c.Spare, m.Name, c.Object.Namespace, m.Name)))
 }
 
-// CheckSpread reports a node or zone that holds a majority of the voters, if a restart would not fix that (see
-// CheckCrowdedByDrain). The user decides what to do: a relocation copies all data, and only the scheduler knows where
-// the new member would run. While the operator is busy, only status.quorum shows it.
-func CheckSpread(c *state.Cluster, report planner.Reporter) {
+// CheckTopologySpread reports a node or zone that holds a majority of the voters, if a restart would not fix that (see
+// CheckMajorityOnOneNode). The user decides what to do: a relocation copies all data, and only the scheduler knows
+// where the new member would run. While the operator is busy, only status.quorum shows it.
+func CheckTopologySpread(c *state.Cluster, report planner.Reporter) {
 	node, zone := c.CrowdedNode(), c.CrowdedZone()
 	if (node == "" && zone == "") || len(c.Movable) > 0 || !c.AllVotersHealthy() {
 		return

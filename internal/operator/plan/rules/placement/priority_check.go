@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckHeldPriorityClass reports the members whose Pod, or whose placeholder Pod, does not get the spec's PriorityClass
-// because no node has room for it without preemption.
-func CheckHeldPriorityClass(c *state.Cluster, report planner.Reporter) {
+// CheckWithheldPriorityClass reports the members whose Pod, or whose placeholder Pod, does not get the spec's
+// PriorityClass because no node has room for it without preemption.
+func CheckWithheldPriorityClass(c *state.Cluster, report planner.Reporter) {
 	if c.RoomWithoutPreemption == nil {
 		return
 	}

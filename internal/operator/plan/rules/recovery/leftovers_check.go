@@ -16,13 +16,13 @@ import (
 
 // CheckGivenUpWrites says how to get the writes that the last recovery left behind, until spec.recovery is removed.
 func CheckGivenUpWrites(c *state.Cluster, report planner.Reporter) {
-	if text := describeGivenUp(c); text != "" {
+	if text := describeGivenUpWrites(c); text != "" {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified, text).Suggest(reasons.FetchGivenUpWrites))
 	}
 }
 
-// describeGivenUp says where the writes are that the recovery in spec.recovery left behind, or is empty.
-func describeGivenUp(c *state.Cluster) string {
+// describeGivenUpWrites says where the writes are that the recovery in spec.recovery left behind, or is empty.
+func describeGivenUpWrites(c *state.Cluster) string {
 	i := slices.IndexFunc(c.Reseeds, func(r *state.Reseed) bool {
 		consent := c.Object.Spec.Recovery
 		return consent != nil && consent.QuorumLossID == r.Loss.ID && r.Switched(c.Latch)
@@ -37,10 +37,10 @@ func describeGivenUp(c *state.Cluster) string {
 	case rival >= 0:
 		other := loss.Sources[rival]
 		other.Lineage = cmp.Or(chosen.Rival.Lineage, other.Lineage)
-		return "the recovery gave up any writes that only " + placeOf(other) + " has"
+		return "the recovery gave up any writes that only " + describeDataLocation(other) + " has"
 	case ahead != nil:
 		return fmt.Sprintf("the recovery gave up revisions %d to %d, which %s has", chosen.Revision+1, ahead.Revision,
-			placeOf(*ahead))
+			describeDataLocation(*ahead))
 	case len(unread) > 0:
 		return fmt.Sprintf("the recovery could not read %s, which may have writes after revision %d",
 			state.Abbreviate(unread), chosen.Revision)
@@ -49,26 +49,26 @@ func describeGivenUp(c *state.Cluster) string {
 	}
 }
 
-// placeOf names a data source in messages after the recovery. A volume is named by its PVC, because the member's name
-// now refers to a new member.
-func placeOf(s state.DataSource) string {
+// describeDataLocation names a data source in messages after the recovery. A volume is named by its PVC, because the
+// member's name now refers to a new member.
+func describeDataLocation(s state.DataSource) string {
 	if s.Volume != nil {
 		return "PVC " + s.Volume.Volume
 	}
 	return podresult.LineageName(s.Lineage, s.Name)
 }
 
-// CheckKeptReboundVolumes names the PVCs of replaced members that were bound to another PersistentVolume than the
+// CheckUnusedRestoredPVCs names the PVCs of replaced members that were bound to another PersistentVolume than the
 // recorded one (rebound), as after a restore by a backup tool. The operator did not put the data there, so it never
 // deletes them. The check is silent while such a volume may hold writes that a recovery gave up.
-func CheckKeptReboundVolumes(c *state.Cluster, report planner.Reporter) {
+func CheckUnusedRestoredPVCs(c *state.Cluster, report planner.Reporter) {
 	var kept []string
 	for _, v := range c.Leftovers.Volumes {
 		if v.Rebound() && v.Retired && !v.Terminating {
 			kept = append(kept, v.Name)
 		}
 	}
-	if len(kept) > 0 && describeGivenUp(c) == "" {
+	if len(kept) > 0 && describeGivenUpWrites(c) == "" {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"these restored PVCs are no longer used, and you can delete them: "+state.Abbreviate(kept)))
 	}

@@ -48,8 +48,8 @@ func chooseSourceAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action 
 	return do.With(c.Object.Name, c.Object.Namespace)
 }
 
-// missingNames lists the voters that cannot run again.
-func missingNames(loss state.QuorumLoss) string {
+// namesOfLostVoters lists the voters that cannot run again.
+func namesOfLostVoters(loss state.QuorumLoss) string {
 	var names []string
 	for _, s := range loss.Survivors {
 		if s.Unstartable {
@@ -62,7 +62,7 @@ func missingNames(loss state.QuorumLoss) string {
 	return strings.Join(names, ", ")
 }
 
-func retainedNotice(c *state.Cluster) string {
+func retainedPVCsMessage(c *state.Cluster) string {
 	var names []string
 	for _, v := range c.Retained {
 		names = append(names, v.Name)

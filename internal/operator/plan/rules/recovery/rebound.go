@@ -32,11 +32,11 @@ func HandleReboundVolumes(w *planner.Planner) {
 			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, notice).
 				Then("It will be replaced once the other members have a quorum"))
 		}
-	case agreedTo(c, quorumloss.UninspectedLoss(c)) && !restores.Pending(c) && !needsNewApproval(c):
+	case isRecoveryApproved(c, quorumloss.UninspectedLoss(c)) && !restores.Pending(c) && !needsNewApproval(c):
 		w.Report(reasons.Wait(v1alpha1.ReasonRecovering,
 			"spec.recovery approves continuing from the newest log, so the members are being stopped to inspect their volumes").
 			Blocking(planner.Membership | planner.Cleanup | planner.CARotation | planner.Leadership))
-		stopRebound(w)
+		deletePodsOnRestoredVolumes(w)
 	default:
 		// Once there is a plan, a later rule reports it.
 		w.Forbid(planner.Membership | planner.Cleanup | planner.CARotation | planner.Leadership)
@@ -47,9 +47,10 @@ func HandleReboundVolumes(w *planner.Planner) {
 	}
 }
 
-// stopRebound deletes the Pods whose PVC is bound to another PersistentVolume than the recorded one. Those Pods are
-// never created again. Invariant: the user agreed to a recovery from exactly these volumes, and every volume is kept.
-func stopRebound(w *planner.Planner) {
+// deletePodsOnRestoredVolumes deletes the Pods whose PVC is bound to another PersistentVolume than the recorded one.
+// Those Pods are never created again. Invariant: the user agreed to a recovery from exactly these volumes, and every
+// volume is kept.
+func deletePodsOnRestoredVolumes(w *planner.Planner) {
 	const why = "spec.recovery approves it, and its volume is kept"
 	for _, m := range w.Cluster.MembersWith(state.Member.Rebound) {
 		if m.Pod == nil || m.Pod.Terminating {
@@ -66,7 +67,7 @@ func stopRebound(w *planner.Planner) {
 // approval than the one in spec.recovery.
 func needsNewApproval(c *state.Cluster) bool {
 	loss := quorumloss.Examine(c).Loss
-	return loss != nil && (quorumloss.NoSourceProposed(*loss) || !agreedTo(c, *loss))
+	return loss != nil && (quorumloss.NoSourceProposed(*loss) || !isRecoveryApproved(c, *loss))
 }
 
 // DeleteCopiedPods deletes Pods that were copied here from a cluster in another namespace, as by a backup tool. Copies
@@ -89,8 +90,9 @@ func DeleteCopiedPods(w *planner.Planner) {
 	}
 }
 
-// reboundNames names the surviving members whose PVC is bound to another PersistentVolume than the recorded one.
-func reboundNames(loss state.QuorumLoss) []string {
+// namesOfMembersOnRestoredVolumes names the surviving members whose PVC is bound to another PersistentVolume than the
+// recorded one.
+func namesOfMembersOnRestoredVolumes(loss state.QuorumLoss) []string {
 	var list []string
 	for _, s := range loss.Survivors {
 		if s.Rebound {
@@ -100,9 +102,9 @@ func reboundNames(loss state.QuorumLoss) []string {
 	return list
 }
 
-// agreedTo reports whether spec.recovery approves a recovery from this quorum loss, confirms every missing member that
-// may still run, and has not been used yet.
-func agreedTo(c *state.Cluster, loss state.QuorumLoss) bool {
+// isRecoveryApproved reports whether spec.recovery approves a recovery from this quorum loss, confirms every missing
+// member that may still run, and has not been used yet.
+func isRecoveryApproved(c *state.Cluster, loss state.QuorumLoss) bool {
 	consent := c.Object.Spec.Recovery
 	return consent != nil && consent.QuorumLossID == loss.ID &&
 		!slices.ContainsFunc(loss.Missing, func(m state.Missing) bool {

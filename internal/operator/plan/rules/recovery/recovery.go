@@ -37,11 +37,12 @@ func HandleQuorumLoss(w *planner.Planner) {
 	}
 	switch {
 	case len(e.Doubts) > 0:
-		reportDoubts(w, e.Doubts)
+		reportUnconfirmedQuorumLoss(w, e.Doubts)
 	case e.Loss != nil && restores.Pending(c):
 		// Invariant: only one record at a time replaces a cluster.
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
-			"a majority has permanently lost its data ("+missingNames(*e.Loss)+"), and the restore will replace the cluster").
+			"a majority has permanently lost its data ("+namesOfLostVoters(*e.Loss)+
+				"), and the restore will replace the cluster").
 			Suggest(reasons.RemoveRestoreToRecover))
 	case e.Loss != nil:
 		beginIfApproved(w, *e.Loss)
@@ -58,9 +59,9 @@ func HandleRetainedVolumes(w *planner.Planner) {
 	}
 }
 
-// reportDoubts reports the open questions that keep the operator from declaring the quorum permanently lost. It reports
-// those that an administrator can act on, or else the check that is in progress.
-func reportDoubts(w *planner.Planner, doubts reasons.Problems) {
+// reportUnconfirmedQuorumLoss reports the open questions that keep the operator from declaring the quorum permanently
+// lost. It reports those that an administrator can act on, or else the check that is in progress.
+func reportUnconfirmedQuorumLoss(w *planner.Planner, doubts reasons.Problems) {
 	asked := false
 	for _, d := range doubts {
 		if d.Action != reasons.NoAction {
@@ -71,7 +72,7 @@ func reportDoubts(w *planner.Planner, doubts reasons.Problems) {
 	switch {
 	case asked:
 	case w.Cluster.WouldIgnoreRetained():
-		w.Report(reasons.Wait(v1alpha1.ReasonResuming, retainedNotice(w.Cluster)+": "+doubts[0].Message))
+		w.Report(reasons.Wait(v1alpha1.ReasonResuming, retainedPVCsMessage(w.Cluster)+": "+doubts[0].Message))
 	case health.DependsOnRebound(w.Cluster):
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].Message))
 	default:
@@ -87,28 +88,29 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 	switch {
 	case seeding.ReportObstacle(w, loss):
 	case !agreed && quorumloss.NoSourceProposed(loss):
-		reportLoss(w, loss, chooseSourceAdvice(c, loss))
+		reportQuorumLoss(w, loss, chooseSourceAdvice(c, loss))
 	case consent == nil && (loss.Rebound() || !c.Formed()):
-		reportLoss(w, loss, reasons.AcceptPlan.With(c.Object.Name, c.Object.Namespace))
+		reportQuorumLoss(w, loss, reasons.AcceptPlan.With(c.Object.Name, c.Object.Namespace))
 	case consent == nil:
-		reportLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, unconfirmedAdvice(loss)))
+		reportQuorumLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, confirmMissingMembersAdvice(loss)))
 	case !agreed:
-		reportLoss(w, loss, reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID, c.Object.Name, c.Object.Namespace))
+		reportQuorumLoss(w, loss,
+			reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID, c.Object.Name, c.Object.Namespace))
 	case slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.ID() == loss.ID }):
-		reportLoss(w, loss, reasons.ApprovalUsed)
-	case len(unconfirmedMembers(loss, consent.ConfirmMissing)) > 0:
-		names := unconfirmedMembers(loss, consent.ConfirmMissing)
-		reportLoss(w, loss, reasons.CompleteApproval.With(strings.Join(names, ", ")))
+		reportQuorumLoss(w, loss, reasons.ApprovalUsed)
+	case len(unconfirmedMissingMembers(loss, consent.ConfirmMissing)) > 0:
+		names := unconfirmedMissingMembers(loss, consent.ConfirmMissing)
+		reportQuorumLoss(w, loss, reasons.CompleteApproval.With(strings.Join(names, ", ")))
 	case loss.Uninspected && c.OperatorImage == "":
-		reportLoss(w, loss, reasons.SetImageFlagToInspect)
+		reportQuorumLoss(w, loss, reasons.SetImageFlagToInspect)
 	case loss.Uninspected: // HandleReboundVolumes stops the members first
 	default:
 		seeding.BeginRecovery(w, loss, consent.ConfirmMissing)
 	}
 }
 
-// reportLoss says what has happened, and what the user must do next.
-func reportLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
+// reportQuorumLoss says what has happened, and what the user must do next.
+func reportQuorumLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
 	c := w.Cluster
 	if s := loss.BufferingArchive(); s != nil {
 		w.Report(reasons.WritesBuffered.With(s.Name).Do(reasons.UploadBeforeRecovery.With(c.Object.Namespace,
@@ -116,28 +118,30 @@ func reportLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
 	}
 	switch {
 	case !c.Formed():
-		w.Report(reasons.RetainedData.With(retainedNotice(c)).Do(do).Blocking())
+		w.Report(reasons.RetainedData.With(retainedPVCsMessage(c)).Do(do).Blocking())
 	case loss.Rebound():
-		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound, health.ReboundNotice(c, reboundNames(loss))).Do(do))
+		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound,
+			health.ReboundNotice(c, namesOfMembersOnRestoredVolumes(loss))).Do(do))
 	case loss.OnlyAddedByHand(): // the rule about unmanaged members has the action
-		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+missingNames(loss)).
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+namesOfLostVoters(loss)).
 			Suggest(do))
 	case quorumloss.NoSourceProposed(loss):
 		w.Report(reasons.NoSource.With(whyNoSourceProposed(loss)).Do(do).Brief())
 	case sizing.DownOnFullVolumes(c):
-		p := reasons.VolumesFull.With(missingNames(loss))
+		p := reasons.VolumesFull.With(namesOfLostVoters(loss))
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, p.Message).Suggest(do))
 		w.Report(p.Do(reasons.RecoverToNewVolumes.With(c.Object.Name, c.Object.Namespace)))
 	default:
-		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)).
-			Suggest(do))
-		w.Report(reasons.DataLost.With(missingNames(loss)).
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
+			"a majority has permanently lost its data: "+namesOfLostVoters(loss)).Suggest(do))
+		w.Report(reasons.DataLost.With(namesOfLostVoters(loss)).
 			Do(reasons.BringBackOrSeePlan.With(planSummary(loss), c.Object.Name, c.Object.Namespace)))
 	}
 }
 
-// unconfirmedMembers are the missing members that may still be running somewhere, and that the user has not confirmed.
-func unconfirmedMembers(loss state.QuorumLoss, confirmed []string) []string {
+// unconfirmedMissingMembers are the missing members that may still be running somewhere, and that the user has not
+// confirmed.
+func unconfirmedMissingMembers(loss state.QuorumLoss, confirmed []string) []string {
 	var names []string
 	for _, m := range loss.Missing {
 		if !m.NodeDown && !slices.Contains(confirmed, m.Name) {
@@ -147,8 +151,8 @@ func unconfirmedMembers(loss state.QuorumLoss, confirmed []string) []string {
 	return names
 }
 
-func unconfirmedAdvice(loss state.QuorumLoss) reasons.Action {
-	names := unconfirmedMembers(loss, nil)
+func confirmMissingMembersAdvice(loss state.QuorumLoss) reasons.Action {
+	names := unconfirmedMissingMembers(loss, nil)
 	if len(names) == 0 {
 		return reasons.NoAction
 	}

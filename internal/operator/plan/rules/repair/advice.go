@@ -36,9 +36,10 @@ func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 	return reasons.MemberIsolated.About(m.Name).Of(m.Name).Do(do)
 }
 
-// keptAdvice is the advice for a member that is down, and is not replaced because there is no room for a new one. If
-// removing all such members would let the rest tolerate more failures, the advice says what that gains and risks.
-func keptAdvice(c *state.Cluster, m state.Member) reasons.Action {
+// noRoomForReplacementAdvice is the advice for a member that is down, and is not replaced because there is no room for
+// a new one. If removing all such members would let the rest tolerate more failures, the advice says what that gains
+// and risks.
+func noRoomForReplacementAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	kept := c.MembersWith(func(other state.Member) bool { return health.LossOf(c, other).Kept })
 	request, rest := remedy.RequestReplacement(c, m), c.VoterCount()-len(kept)
 	_, asks := health.PlaceholderDue(c, m)
@@ -56,14 +57,14 @@ func keptAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	}
 }
 
-// startAdvice is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already
-// reports the cause.
-func startAdvice(c *state.Cluster, m state.Member) reasons.Action {
+// memberNotStartingAdvice is the advice for a member that does not start; empty if there is nothing to do, or if
+// Kubernetes already reports the cause.
+func memberNotStartingAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if m.Health == state.Healthy || (m.Pod != nil && m.Pod.Terminating) {
 		return reasons.NoAction
 	}
 	for _, advice := range []func(*state.Cluster, state.Member) reasons.Action{
-		unmountableAdvice, awaitedNodeAdvice, remedy.PodEventsAdvice, remedy.ReplacementAdvice,
+		unmountableVolumeAdvice, outOfServiceNodeAdvice, remedy.PodEventsAdvice, remedy.ReplacementAdvice,
 	} {
 		if do := advice(c, m); do != reasons.NoAction {
 			return do
@@ -72,9 +73,9 @@ func startAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	return reasons.NoAction
 }
 
-// awaitedNodeAdvice is the advice for a Pod whose volume can only be attached to out-of-service nodes, while its member
-// cannot be replaced. As long as such a node exists it may come back, so no data counts as lost.
-func awaitedNodeAdvice(c *state.Cluster, m state.Member) reasons.Action {
+// outOfServiceNodeAdvice is the advice for a Pod whose volume can only be attached to out-of-service nodes, while its
+// member cannot be replaced. As long as such a node exists it may come back, so no data counts as lost.
+func outOfServiceNodeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if c.Etcd.Serving || m.Pod == nil || m.Pod.Node != "" || m.Volume == nil ||
 		m.Volume.PV == nil || len(m.Volume.PV.Hosts) == 0 {
 		return reasons.NoAction
@@ -87,10 +88,10 @@ func awaitedNodeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	return reasons.BringVolumeNodeBack.With(strings.Join(m.Volume.PV.Hosts, " or "))
 }
 
-// unmountableAdvice is the advice for a Pod that cannot mount its volume, for example after a node restart, while the
-// cluster has no quorum. The volume does not count as lost until the Pod is deleted, because the Pod may still have it
-// mounted.
-func unmountableAdvice(c *state.Cluster, m state.Member) reasons.Action {
+// unmountableVolumeAdvice is the advice for a Pod that cannot mount its volume, for example after a node restart, while
+// the cluster has no quorum. The volume does not count as lost until the Pod is deleted, because the Pod may still have
+// it mounted.
+func unmountableVolumeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if c.Etcd.Listed || m.Volume == nil || m.Volume.WhyUnusable() == "" || m.Pod == nil ||
 		m.Pod.Waiting != "ContainerCreating" {
 		return reasons.NoAction

@@ -27,17 +27,18 @@ import (
 
 // ReplaceLost removes the lost voters, one at a time. Invariant: a majority is known to be healthy without the member
 // (procedures.RemoveMember), the member is neither healthy nor unknown, and its data is deleted, inaccessible or
-// corrupt. Manual repair waits for a request, and a hibernated cluster waits until it wakes.
+// corrupt. If automatic repair is off, the member stays until the user requests its replacement, and a hibernated
+// cluster waits until it wakes.
 func ReplaceLost(w *planner.Planner) {
 	c := w.Cluster
 	if c.Hibernated() || health.DependsOnRebound(c) {
 		return
 	}
-	reportEndangered(w)
+	reportMembersAboutToLoseData(w)
 	reportCrashLoops(w)
 	waits, due := lostMembers(c)
 	for _, m := range waits {
-		awaitLoss(w, m)
+		reportMemberThatMayBeLost(w, m)
 	}
 	for i, m := range due {
 		l := health.LossOf(c, m)
@@ -47,13 +48,13 @@ func ReplaceLost(w *planner.Planner) {
 			w.Report(reasons.Wait(lossReason(m), m.Name+", the only member, is lost: "+l.Why).
 				Do(reasons.CopyIfResponding.With(reasons.CopyData)).Blocking(planner.Membership))
 		case !health.IsReplaceable(c, m):
-			reportLost(w, m, l)
+			reportLostMember(w, m, l)
 		case i > 0:
 			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s will be replaced after %s: %s", m.Name,
 				due[0].Name, l.Why)).Of(m.Name).Blocking(planner.Membership))
 		default:
 			if l.MayReturn {
-				requestDryRun(w, m)
+				requestReplacementDryRun(w, m)
 			}
 			procedures.RemoveMember(w, m, v1alpha1.ReasonReplacingMember, l.Why)
 			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.Why).
@@ -81,8 +82,8 @@ func lostMembers(c *state.Cluster) (waits, due []state.Member) {
 	return waits, due
 }
 
-// awaitLoss reports a member that may be lost, and how long the operator waits for it.
-func awaitLoss(w *planner.Planner, m state.Member) {
+// reportMemberThatMayBeLost reports a member that may be lost, and how long the operator waits for it.
+func reportMemberThatMayBeLost(w *planner.Planner, m state.Member) {
 	c := w.Cluster
 	l := health.LossOf(c, m)
 	what, fate := m.Name+" is down: "+l.Why, "it will be replaced"
@@ -100,13 +101,13 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 	notReplaced := "It is not being replaced because " + l.WhyUncertain(c, m)
 	proofDue := health.AwaitsOnlyProof(c, m)
 	if proofDue {
-		requestDryRun(w, m) // before its placeholder evicts anything
+		requestReplacementDryRun(w, m) // before its placeholder evicts anything
 	}
 	switch {
 	case proofDue && l.Kept && c.ReplacementDryRun.Refuses():
-		reportKept(w, m, what, notReplaced)
+		reportDownMemberNotReplaced(w, m, what, notReplaced)
 	case l.Pending(c) && health.AwaitsRoom(c, m):
-		awaitRoom(w, m, what)
+		reportReplacementNeedsNode(w, m, what)
 	case l.Pending(c) && l.Kept:
 		w.WaitUntil(l.CountsAt)
 		w.Report(p.Then(notReplaced).Blocking())
@@ -116,7 +117,7 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 		p.Deadline = l.CountsAt
 		w.Report(p.Blocking())
 	case l.Kept && m.Peer != state.PeerActive:
-		reportKept(w, m, what, notReplaced)
+		reportDownMemberNotReplaced(w, m, what, notReplaced)
 	default:
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).Then(notReplaced))
 	}
@@ -126,10 +127,10 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 // A pending new member would get as long.
 const waitOverrun = 15 * time.Minute
 
-// reportProlongedWait asks for action if the wait for room for a member's replacement keeps starting over, as it does
-// with each restart of the operator. Only the status remembers when it began, which is good enough for a report, but
-// not for a removal.
-func reportProlongedWait(w *planner.Planner, m state.Member, what string) {
+// reportOverdueReplacement asks for action if the wait for room for a member's replacement keeps starting over, as it
+// does with each restart of the operator. Only the status remembers when it began, which is good enough for a report,
+// but not for a removal.
+func reportOverdueReplacement(w *planner.Planner, m state.Member, what string) {
 	c := w.Cluster
 	since := c.Remembered().AwaitedSince
 	if since.IsZero() || m.Peer == state.PeerActive {
@@ -138,12 +139,12 @@ func reportProlongedWait(w *planner.Planner, m state.Member, what string) {
 	zoneBack := nodes.ReadinessReliableSince(c, c.Nodes[m.NodeName()].Zone) // which restarts the wait on purpose
 	waited := min(c.Now.Sub(since), c.Now.Sub(zoneBack))
 	if waited >= member.RepairAfterMaintenance(c.Object)+waitOverrun {
-		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Do(keptAdvice(c, m)))
+		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Do(noRoomForReplacementAdvice(c, m)))
 	}
 }
 
-// reportLost says how to request the replacement of a lost member.
-func reportLost(w *planner.Planner, m state.Member, l health.Loss) {
+// reportLostMember says how to request the replacement of a lost member.
+func reportLostMember(w *planner.Planner, m state.Member, l health.Loss) {
 	p := reasons.Wait(lossReason(m), m.Name+" is lost: "+l.Why)
 	if m.Rebound() {
 		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, health.ReboundNotice(w.Cluster, []string{m.Name}))
@@ -161,8 +162,9 @@ func lossReason(m state.Member) string {
 	return v1alpha1.ReasonMemberLost
 }
 
-// reportEndangered reports healthy members whose replacement must be requested before their volumes are lost.
-func reportEndangered(w *planner.Planner) {
+// reportMembersAboutToLoseData reports healthy members whose replacement must be requested before their volumes are
+// lost.
+func reportMembersAboutToLoseData(w *planner.Planner) {
 	for _, m := range w.Cluster.Voters() {
 		why := health.WhyEndangered(w.Cluster, m)
 		if m.Listed && m.Health == state.Healthy && why != "" && !health.IsReplaceable(w.Cluster, m) {

@@ -27,7 +27,7 @@ func ReportUnmetRequests(w *planner.Planner) {
 		w.Report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a member ID",
 			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, state.MaxQuoted))).
 			Do(reasons.ChooseOrRemove.With(memberIDs(c))))
-	case m == nil: // see CheckRequestedMember
+	case m == nil: // see CheckReplaceMemberAnnotation
 	case health.LostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
 		w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).
@@ -43,10 +43,10 @@ func ReportUnmetRequests(w *planner.Planner) {
 	}
 }
 
-// CheckRequestedMember notes a replace-member annotation whose ID belongs to no member. That is also true of a valid
-// request, from the removal of its member until the replacement is complete, so this check is silent while the operator
-// is busy.
-func CheckRequestedMember(c *state.Cluster, report planner.Reporter) {
+// CheckReplaceMemberAnnotation notes a replace-member annotation whose ID belongs to no member. That is also true of a
+// valid request, from the removal of its member until the replacement is complete, so this check is silent while the
+// operator is busy.
+func CheckReplaceMemberAnnotation(c *state.Cluster, report planner.Reporter) {
 	asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
 	if id, err := metadata.ParseID(asked); err == nil && c.Etcd.Listed && c.MemberByID(id) == nil {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,

@@ -14,10 +14,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// requestDryRun asks for a dry run that shows whether Kubernetes would admit the member's replacement, unless the
-// result is already known. The decision is then provisional, and is planned again with the result. Like the replacement
-// itself, the dry run tries the last template that worked first, and then the spec's.
-func requestDryRun(w *planner.Planner, m state.Member) {
+// requestReplacementDryRun asks for a dry run that shows whether Kubernetes would admit the member's replacement,
+// unless the result is already known. The decision is then provisional, and is planned again with the result. Like the
+// replacement itself, the dry run tries the last template that worked first, and then the spec's.
+func requestReplacementDryRun(w *planner.Planner, m state.Member) {
 	c := w.Cluster
 	if c.ReplacementDryRun != nil {
 		return
@@ -32,9 +32,9 @@ func requestDryRun(w *planner.Planner, m state.Member) {
 	w.Signals.Needs.Replacement = launches
 }
 
-// describeShortage is a sentence about what keeps the member's replacement from starting; empty if neither a dry run
-// nor a placeholder Pod shows that.
-func describeShortage(c *state.Cluster, m state.Member) string {
+// describeReplacementObstacle is a sentence about what keeps the member's replacement from starting; empty if neither a
+// dry run nor a placeholder Pod shows that.
+func describeReplacementObstacle(c *state.Cluster, m state.Member) string {
 	if c.ReplacementDryRun.Refuses() {
 		return "The dry run of a new member failed: " + c.ReplacementDryRun.Refusal
 	}
@@ -44,10 +44,11 @@ func describeShortage(c *state.Cluster, m state.Member) string {
 	return ""
 }
 
-// awaitRoom reports a member that is down but does not count as lost yet, and whose replacement would need a new node.
-func awaitRoom(w *planner.Planner, m state.Member, what string) {
+// reportReplacementNeedsNode reports a member that is down but does not count as lost yet, and whose replacement would
+// need a new node.
+func reportReplacementNeedsNode(w *planner.Planner, m state.Member, what string) {
 	c, next := w.Cluster, "Unless it recovers, it will be replaced once there is room"
-	shortage := describeShortage(c, m)
+	shortage := describeReplacementObstacle(c, m)
 	if shortage == "" {
 		shortage = "No existing node could run a new member"
 	}
@@ -55,18 +56,18 @@ func awaitRoom(w *planner.Planner, m state.Member, what string) {
 		next = "Unless it recovers, a placeholder Pod asks for a node after " + at.UTC().Format(time.RFC3339)
 	}
 	what += ". " + shortage
-	reportProlongedWait(w, m, what)
+	reportOverdueReplacement(w, m, what)
 	p := reasons.AwaitedMember.With(what).About(m.Name).Then(next)
 	p.Deadline = health.LossOf(c, m).CountsAt
 	w.WaitUntil(p.Deadline)
 	w.Report(p.Blocking())
 }
 
-// reportKept asks for action about a member that has been down for long enough to be replaced, but is kept because its
-// volume may return.
-func reportKept(w *planner.Planner, m state.Member, what, why string) {
+// reportDownMemberNotReplaced asks for action about a member that has been down for long enough to be replaced, but is
+// kept because its volume may return.
+func reportDownMemberNotReplaced(w *planner.Planner, m state.Member, what, why string) {
 	c := w.Cluster
-	if shortage := describeShortage(c, m); shortage != "" {
+	if shortage := describeReplacementObstacle(c, m); shortage != "" {
 		what += ". " + shortage
 	}
 	if c.ReplacementDryRun.Refuses() {
@@ -76,7 +77,7 @@ func reportKept(w *planner.Planner, m state.Member, what, why string) {
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).Then(why))
 		return
 	}
-	w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(why).Do(keptAdvice(c, m)))
+	w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(why).Do(noRoomForReplacementAdvice(c, m)))
 }
 
 // dryRunRetry is how soon a dry run is repeated. No event signals a changed quota or policy.

@@ -27,32 +27,32 @@ func StartMissingPods(w *planner.Planner) {
 	var launches []steps.Launch
 	var awaited []state.Member
 	for _, m := range w.Cluster.Voters() {
-		switch at, message := stageOf(w, m); at {
+		switch at, message := startupStageOf(w, m); at {
 		case starts:
 			launches = append(launches, launch.Prepare(w.Cluster, m))
 		case waits:
 			if m.Pod != nil && m.Health != state.Healthy {
 				procedures.FixStoppedPod(w, m, v1alpha1.ReasonStartingMember)
-				correctImage(w, m, v1alpha1.ReasonStartingMember)
+				fixImageOfOnlyVoter(w, m, v1alpha1.ReasonStartingMember)
 			}
 			m.Reason = message
 			awaited = append(awaited, m)
 		case yields:
-			deleteLearnerPodForRoom(w, m)
+			deleteLearnerPodToFreeNode(w, m)
 		case serves, leaves:
 		}
 	}
 	if len(launches) > 0 && !scaleDownGoesFirst(w) {
-		why := whyStart(w.Cluster, launches)
+		why := reasonForStartingMembers(w.Cluster, launches)
 		w.Propose(planner.Revival, steps.StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
 	}
-	awaitMembers(w, awaited)
+	reportMembersNotServing(w, awaited)
 }
 
-// deleteLearnerPodForRoom deletes the learner's Pod while a voter has no node, to give the voter its room. The only
+// deleteLearnerPodToFreeNode deletes the learner's Pod while a voter has no node, to give the voter its room. The only
 // voter's Pod may be gone before the operator can remove the learner, which would then occupy the node for good.
 // Invariant: the learner has no vote, and its volume stays.
-func deleteLearnerPodForRoom(w *planner.Planner, learner state.Member) {
+func deleteLearnerPodToFreeNode(w *planner.Planner, learner state.Member) {
 	unplaced := w.Cluster.MembersWith(func(m state.Member) bool {
 		return m.ID != learner.ID && (m.Pod == nil || m.Pod.Node == "")
 	})
@@ -62,9 +62,9 @@ func deleteLearnerPodForRoom(w *planner.Planner, learner state.Member) {
 	}
 }
 
-// whyStart returns the reason for starting the members. The text must fit after both the step "start demo-1" and the
-// event "Started demo-1".
-func whyStart(c *state.Cluster, launches []steps.Launch) string {
+// reasonForStartingMembers returns the reason for starting the members. The text must fit after both the step "start
+// demo-1" and the event "Started demo-1".
+func reasonForStartingMembers(c *state.Cluster, launches []steps.Launch) string {
 	isNew := func(l steps.Launch) bool { return l.First }
 	switch first, _ := restores.FirstStart(c); {
 	case first != "":
@@ -80,11 +80,11 @@ func whyStart(c *state.Cluster, launches []steps.Launch) string {
 	}
 }
 
-// stage is how far a voter is on its way to serving clients.
-type stage int
+// startupStage is how far a voter is on its way to serving clients.
+type startupStage int
 
 const (
-	serves stage = iota
+	serves startupStage = iota
 	// starts means that the voter has no Pod, and nothing prevents creating one.
 	starts
 	// waits means that the voter waits for something temporary, or for an administrator.
@@ -95,8 +95,8 @@ const (
 	yields
 )
 
-// stageOf returns the voter's stage, and what it is waiting for.
-func stageOf(w *planner.Planner, m state.Member) (stage, string) {
+// startupStageOf returns how far the voter is on its way to serving clients, and what it is waiting for.
+func startupStageOf(w *planner.Planner, m state.Member) (startupStage, string) {
 	switch c, p := w.Cluster, m.Pod; {
 	case drift.JoinsWithoutQuorum(c, m):
 		return yields, ""
@@ -119,8 +119,8 @@ func stageOf(w *planner.Planner, m state.Member) (stage, string) {
 	}
 }
 
-// awaitMembers says what the members are waiting for, and what an administrator can do about it.
-func awaitMembers(w *planner.Planner, members []state.Member) {
+// reportMembersNotServing says what the members are waiting for, and what an administrator can do about it.
+func reportMembersNotServing(w *planner.Planner, members []state.Member) {
 	c := w.Cluster
 	if len(members) == 0 {
 		return
@@ -139,7 +139,7 @@ func awaitMembers(w *planner.Planner, members []state.Member) {
 		if grace := health.NodeGrace(c, m); grace > 0 && c.Now.Before(m.Pod.Created.Add(grace)) {
 			w.WaitUntil(m.Pod.Created.Add(grace))
 		}
-		do := startAdvice(c, m)
+		do := memberNotStartingAdvice(c, m)
 		if do != reasons.NoAction {
 			w.Report(reasons.MemberNotStarting.With(m.Name + " " + m.Reason).Of(m.Name).Do(do))
 		} else if m.Pod != nil && m.Pod.Terminating {
@@ -172,9 +172,9 @@ func scaleDownGoesFirst(w *planner.Planner) bool {
 	return startIsFutile && health.ProjectQuorum(c, quorum.Remove, victim.ID).Allowed
 }
 
-// correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong
+// fixImageOfOnlyVoter gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong
 // release. Every other change waits until the voter is healthy, which it cannot become with the wrong image.
-func correctImage(w *planner.Planner, m state.Member, activity string) {
+func fixImageOfOnlyVoter(w *planner.Planner, m state.Member, activity string) {
 	c := member.ClusterFor(w.Cluster, m.Name)
 	if c.VoterCount() > 1 || !m.Probe.Answered || m.RunsOldImage() || m.Pod.Terminating ||
 		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {

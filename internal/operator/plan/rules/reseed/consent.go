@@ -10,11 +10,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 )
 
-// followConsent cancels or replaces a recovery attempt that spec.recovery no longer describes, and reports whether it
-// did. If the user has chosen another data source, the new record is created before the old one is deleted, so the
-// members stay stopped and their inspected logs cannot change.
+// cancelOrSwitchIfApprovalChanged cancels or replaces a recovery attempt that spec.recovery no longer describes, and
+// reports whether it did. If the user has chosen another data source, the new record is created before the old one is
+// deleted, so the members stay stopped and their inspected logs cannot change.
 // Invariant: the operator never moves on to another source by itself.
-func followConsent(w *planner.Planner, r *state.Reseed) bool {
+func cancelOrSwitchIfApprovalChanged(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
 	if i := slices.IndexFunc(c.Reseeds, c.IsReseedAbandoned); i >= 0 {
 		seeding.CancelReseed(w, c.Reseeds[i])

@@ -13,24 +13,24 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// confirmEvidence inspects the surviving members' raft logs again, now that all members have stopped and nothing can
-// append to them. They may have been read long before the approval, and a quorum may have formed and failed since
+// reinspectSurvivorLogs inspects the surviving members' raft logs again, now that all members have stopped and nothing
+// can append to them. They may have been read long before the approval, and a quorum may have formed and failed since
 // without being observed, so another log may be the newest now. The Pod that copies the chosen log checks that log
 // itself. The result is true while an inspection is outstanding.
-func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
+func reinspectSurvivorLogs(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
 	if r.Seeded() || c.OperatorImage == "" {
 		return false
 	}
 	var waiting []string
 	stuck := false
-	for _, s := range unchosenSurvivors(r.Loss) {
+	for _, s := range survivorsNotChosenAsSource(r.Loss) {
 		m := c.MemberByID(s.MemberID)
 		if m == nil || m.Volume == nil || m.Volume.UID != s.VolumeUID {
 			continue // its volume is gone, and its log was older than the chosen one
 		}
 		var e quorumloss.Examination
-		i, node := confirmingInspection(c, r, s), quorumloss.InspectionNode(c, *m)
+		i, node := inspectionAfterShutdown(c, r, s), quorumloss.InspectionNode(c, *m)
 		switch {
 		case i == nil:
 			w.Ensure(steps.InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: node, Confirms: r.To})
@@ -44,8 +44,8 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 		if p := quorumloss.FullNode(c, *m.Volume); p != nil {
 			w.Report(*p)
 		}
-		waiting = append(waiting, s.Volume+waitingSuffix(i))
-		stuck = stuck || waitingSuffix(i) != ""
+		waiting = append(waiting, s.Volume+inspectionWaitSuffix(i))
+		stuck = stuck || inspectionWaitSuffix(i) != ""
 	}
 	if len(waiting) == 0 {
 		return false
@@ -58,17 +58,17 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 	return true
 }
 
-// unchosenSurvivors returns the surviving members whose data was not chosen for the recovery, except those from which a
-// recovery has already failed.
-func unchosenSurvivors(loss state.QuorumLoss) []state.Survivor {
+// survivorsNotChosenAsSource returns the surviving members whose data was not chosen for the recovery, except those
+// from which a recovery has already failed.
+func survivorsNotChosenAsSource(loss state.QuorumLoss) []state.Survivor {
 	return slices.DeleteFunc(slices.Clone(loss.Survivors), func(s state.Survivor) bool {
 		return s.MemberID == loss.Chosen || slices.Contains(loss.SourceNames(v1alpha1.SourceFailed), s.Name)
 	})
 }
 
-// confirmingInspection is the inspection of the survivor's volume after all Pods of the lost cluster had terminated;
+// inspectionAfterShutdown is the inspection of the survivor's volume after all Pods of the lost cluster had terminated;
 // nil if there is none.
-func confirmingInspection(c *state.Cluster, r *state.Reseed, s state.Survivor) *state.Inspection {
+func inspectionAfterShutdown(c *state.Cluster, r *state.Reseed, s state.Survivor) *state.Inspection {
 	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool {
 		return i.Confirms == r.To && i.Volume == s.Volume && i.VolumeUID == s.VolumeUID
 	})
@@ -78,7 +78,7 @@ func confirmingInspection(c *state.Cluster, r *state.Reseed, s state.Survivor) *
 	return &c.Inspections[at]
 }
 
-func waitingSuffix(i *state.Inspection) string {
+func inspectionWaitSuffix(i *state.Inspection) string {
 	if i == nil || i.Waiting == "" {
 		return ""
 	}
@@ -89,7 +89,7 @@ func waitingSuffix(i *state.Inspection) string {
 // the recovery; empty if none has.
 func describeChangedLog(c *state.Cluster, r *state.Reseed) string {
 	for _, s := range r.Loss.Survivors {
-		i := confirmingInspection(c, r, s)
+		i := inspectionAfterShutdown(c, r, s)
 		switch {
 		case i == nil || i.Report == nil:
 		case !i.Report.IsUsable():

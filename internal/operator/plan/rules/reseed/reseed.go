@@ -32,7 +32,7 @@ import (
 func CleanUp(w *planner.Planner) {
 	c := w.Cluster
 	if c.Latch == nil {
-		reportLostLatch(w)
+		reportMissingBootstrapRecord(w)
 		return
 	}
 	for _, s := range c.OrphanedSeedPods {
@@ -41,9 +41,9 @@ func CleanUp(w *planner.Planner) {
 		}
 	}
 	for _, r := range c.Reseeds {
-		deleteStrayPods(w, r)
-		if r.Switched(c.Latch) || isSuperseded(c, r) {
-			concludeReseed(w, r)
+		deleteLeftoverPodsOfOldCluster(w, r)
+		if r.Switched(c.Latch) || isSupersededByLaterRecovery(c, r) {
+			cleanUpAfterClusterSwitch(w, r)
 		}
 	}
 }
@@ -59,8 +59,8 @@ func Advance(w *planner.Planner) {
 		seeding.HoldVolume(w, r)
 		seeding.PlanReseedStep(w, func(w *planner.Planner) { planNextStep(w, r) })
 	case c.AwaitsFirstMember(c.Takeover()) && seeding.StartsBehindLock(c):
-		// In a takeover, the holder Pod keeps the database locked, so that the first member cannot serve until the old etcd
-		// has stopped answering.
+		// In a takeover, a helper Pod keeps the database locked, so that the first member cannot serve until the old etcd has
+		// stopped answering.
 	default:
 		seeding.HandOverVolume(w)
 	}
@@ -69,10 +69,10 @@ func Advance(w *planner.Planner) {
 // planNextStep plans the next step of a recovery or restore, judging only by which objects exist.
 func planNextStep(w *planner.Planner, r *state.Reseed) {
 	c := w.Cluster
-	if followConsent(w, r) {
+	if cancelOrSwitchIfApprovalChanged(w, r) {
 		return
 	}
-	if why := whyEvidenceIsStale(c, r); why != "" {
+	if why := whyRecoveryPlanIsOutdated(c, r); why != "" {
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why).
 			Do(reasons.UndoOrCancelRecovery.With(r.Object)).Within(0).Blocking(planner.Everything))
 		return
@@ -80,36 +80,39 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 	switch {
 	case quorumloss.SourceLost(c, r):
 		reportFailedRecovery(w, r)
-	case r.Kind() == state.KindRestore && restoreEdited(c, r):
+	case r.Kind() == state.KindRestore && restoreSpecChanged(c, r):
 		seeding.CancelReseed(w, r)
 	case r.Kind() == state.KindRestore && restores.HasOutdatedAuthentication(c, r):
-		// Invariant: restored data starts with today's authentication. Users may have got certificates since it was read.
+		// Invariant: the restored cluster starts with the current authentication settings. Users may have got client
+		// certificates since the backup was read, so the restore starts over.
 		seeding.CancelReseed(w, r)
 	case r.Kind() == state.KindRestore && !r.Seeded(): // nothing stops before the data is there
 		seeding.SeedVolume(w, r)
 	case stopOldCluster(w, r):
-	case confirmEvidence(w, r):
+	case reinspectSurvivorLogs(w, r):
 	case quorumloss.SourceFailure(c, r) != "" && r.HasVolume() && r.SeedPod.Spec == jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		reportFailedRecovery(w, r)
 	case !r.Empty() && !r.Seeded():
 		seeding.SeedVolume(w, r)
 	case replaceCAs(w, r):
 	default:
-		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as having run, so that its
-		// member can never start empty; the latch is changed at the version that was seen live.
+		// Invariant: no Pod of the lost cluster exists. If the new volume has data, it is recorded as used, so that its
+		// member can never start empty. The bootstrap ConfigMap is updated only at the resourceVersion that an uncached read
+		// returned.
 		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.Words().Activity,
 			seeding.WhySwitch(r))
 	}
 }
 
-// restoreEdited reports whether the spec asks for other data now. Until the data has been read, another etcd version or
-// a corrected EtcdArchive counts too.
-func restoreEdited(c *state.Cluster, r *state.Reseed) bool {
+// restoreSpecChanged reports whether spec.restore now asks for other data than the running restore. Until the backup
+// has been read, a change of the etcd version or of the EtcdArchive also counts.
+func restoreSpecChanged(c *state.Cluster, r *state.Reseed) bool {
 	spec := c.Object.Spec.Restore
 	if !r.RequestedBy(spec) || r.Restore.Asked.StartsIfEmpty() != spec.StartsIfEmpty() {
 		return true
 	}
-	// Invariant: the cluster starts with leased keys only if today's spec allows them, and without only if it says so.
+	// Invariant: the current spec.restore.leasedKeys decides whether the restored data includes the keys that have a
+	// lease. If that field has been edited, the restore starts over.
 	if r.Restore.Asked.DropsLeasedKeys() != spec.DropsLeasedKeys() {
 		return true
 	}
@@ -118,9 +121,9 @@ func restoreEdited(c *state.Cluster, r *state.Reseed) bool {
 	return !r.Seeded() && (versionChanged || archiveChanged)
 }
 
-// deleteStrayPods deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the
-// new cluster's Pod names. Invariant: the approval is recorded, and their data stays on the volumes.
-func deleteStrayPods(w *planner.Planner, r *state.Reseed) {
+// deleteLeftoverPodsOfOldCluster deletes Pods that were started for the lost cluster after it was abandoned, because
+// they occupy the new cluster's Pod names. Invariant: the approval is recorded, and their data stays on the volumes.
+func deleteLeftoverPodsOfOldCluster(w *planner.Planner, r *state.Reseed) {
 	for _, p := range r.Strays {
 		if !p.Terminating {
 			w.Ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
@@ -129,9 +132,10 @@ func deleteStrayPods(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// reportLostLatch stops everything if the latch ConfigMap was deleted during a restore, recovery or takeover. Nothing
-// then shows whether the old or the new cluster is current, and a bootstrap could start either one empty.
-func reportLostLatch(w *planner.Planner) {
+// reportMissingBootstrapRecord stops everything if the ConfigMap with the cluster's identity was deleted during a
+// restore, recovery or takeover. Nothing then shows whether the old or the new cluster is current, and a bootstrap
+// could start either one empty.
+func reportMissingBootstrapRecord(w *planner.Planner) {
 	for _, r := range w.Cluster.Reseeds {
 		if r.Finished {
 			continue
@@ -149,12 +153,12 @@ func reportLostLatch(w *planner.Planner) {
 	}
 }
 
-// whyEvidenceIsStale says what has changed since the user approved the recovery: a missing member is back, a survivor's
-// log differs, or the chosen volume has changed. It is empty if nothing has. The rest of the evidence is not checked
-// again.
-func whyEvidenceIsStale(c *state.Cluster, r *state.Reseed) string {
+// whyRecoveryPlanIsOutdated says what has changed since the user approved the recovery: a missing member is back, a
+// survivor's log differs, or the chosen volume has changed. It is empty if nothing has. The other facts behind the
+// recovery plan are not checked again.
+func whyRecoveryPlanIsOutdated(c *state.Cluster, r *state.Reseed) string {
 	for _, gone := range r.Loss.Missing {
-		if why := whatReturned(c, gone); why != "" {
+		if why := describeReturnOfMissingMember(c, gone); why != "" {
 			return why
 		}
 	}
@@ -175,8 +179,8 @@ func whyEvidenceIsStale(c *state.Cluster, r *state.Reseed) string {
 	return ""
 }
 
-// whatReturned says what has come back of a member that was missing; empty when nothing has.
-func whatReturned(c *state.Cluster, gone state.Missing) string {
+// describeReturnOfMissingMember says what has come back of a member that was missing; empty when nothing has.
+func describeReturnOfMissingMember(c *state.Cluster, gone state.Missing) string {
 	m := c.MemberByID(gone.MemberID)
 	switch {
 	case m == nil:
@@ -203,7 +207,7 @@ func stopOldCluster(w *planner.Planner, r *state.Reseed) bool {
 	var waiting []string
 	for _, p := range c.Pods() {
 		if c.Ephemeral() && !p.Finished && !p.Terminating {
-			awaitSaving(w, p)
+			askToSaveEphemeralData(w, p)
 			return true
 		}
 		dead := nodes.KnownToBeDown(c, p.Node) || slices.Contains(r.Confirmed, p.Name)
@@ -261,16 +265,16 @@ func replaceCAs(w *planner.Planner, r *state.Reseed) bool {
 	return false
 }
 
-// isSuperseded reports whether a later recovery or restore has replaced the cluster that r created.
-func isSuperseded(c *state.Cluster, r *state.Reseed) bool {
+// isSupersededByLaterRecovery reports whether a later recovery or restore has replaced the cluster that r created.
+func isSupersededByLaterRecovery(c *state.Cluster, r *state.Reseed) bool {
 	follows := func(later *state.Reseed) bool { return state.BaseToken(later.From) == state.BaseToken(r.To) }
 	return !r.Switched(c.Latch) && r != c.ActiveReseed() && slices.ContainsFunc(c.Reseeds, follows)
 }
 
-// concludeReseed cleans up once a restore, recovery or takeover has replaced the old cluster: it keeps the old volumes,
-// deletes the helper Pods, and marks the record as finished. Old volumes can still appear after that. They count as
-// volumes of a superseded recovery until that recovery has finished too.
-func concludeReseed(w *planner.Planner, r *state.Reseed) {
+// cleanUpAfterClusterSwitch cleans up once a restore, recovery or takeover has replaced the old cluster: it keeps the
+// old volumes, deletes the helper Pods, and marks the record as finished. Old volumes can still appear after that.
+// Until a later recovery has finished too, such volumes count as belonging to the recovery that it replaced.
+func cleanUpAfterClusterSwitch(w *planner.Planner, r *state.Reseed) {
 	var keep []string
 	for _, v := range r.Former {
 		keep = append(keep, v.Name)
@@ -295,9 +299,9 @@ func concludeReseed(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// awaitSaving holds a recovery while the Pod of an ephemeral member still has data, and says how to save that data. The
-// recovery would delete the Pod and start an empty cluster.
-func awaitSaving(w *planner.Planner, p state.Pod) {
+// askToSaveEphemeralData holds a recovery while the Pod of an ephemeral member still has data, and says how to save
+// that data. The recovery would delete the Pod and start an empty cluster.
+func askToSaveEphemeralData(w *planner.Planner, p state.Pod) {
 	if left := quorumloss.MayServeIn(w.Cluster, p); left > 0 {
 		w.WakeAfter(left)
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data and may still start").

@@ -1,4 +1,4 @@
-// Package restore begins what spec.restore asks for. Package reseed carries it out.
+// Package restore starts the restore from a backup that spec.restore asks for. Package reseed carries it out.
 package restore
 
 import (
@@ -16,29 +16,30 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// Begin begins what spec.restore asks for, once. Package reseed carries it out.
+// Begin starts the restore from a backup that spec.restore asks for, unless that restore has already begun. Package
+// reseed carries it out.
 // Invariant: no member of the cluster was ever launched, or the spec names the cluster whose data is replaced.
 // Invariant: a new cluster with spec.restore never bootstraps. With ifEmpty: Start it gets its first member from a
 // restore too, whose Pod writes an empty database only after the storage has answered that it holds no backup.
 func Begin(w *planner.Planner) {
 	c, want := w.Cluster, w.Cluster.Restore
-	warnOfLeftoverConsent(w)
-	warnOfLocks(w)
+	warnOfStaleReplacesField(w)
+	warnOfRestoredLocks(w)
 	if c.Latch == nil || !c.WantsRestore() || c.ActiveReseed() != nil {
 		return
 	}
 	empty := c.NeverLaunched()
 	switch {
 	case want == nil && empty:
-		awaitArchive(w)
+		blockStartUntilBackupIsKnown(w)
 		w.End()
 	case want == nil:
 		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem).
 			Suggest(c.RestoreAdvice))
 	case !empty && !restores.HasConsent(c):
 		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
-			"the restore cannot start because the cluster is not new"+otherClusterSuffix(c)).
-			Do(consentAdvice(want.Asked).With(metadata.FormatID(c.Latch.ClusterID), lockWarning(c))))
+			"the restore cannot start because the cluster is not new"+clusterIDMismatchSuffix(c)).
+			Do(existingDataAdvice(want.Asked).With(metadata.FormatID(c.Latch.ClusterID), restoredLocksWarning(c))))
 	case want.Asked.Replaces != nil && !restores.HasConsent(c):
 		refuseStaleRestore(w)
 		w.End()
@@ -53,10 +54,10 @@ func Begin(w *planner.Planner) {
 	}
 }
 
-// consentAdvice is the advice for a restore that is refused because the cluster already has data: set
+// existingDataAdvice is the advice for a restore that is refused because the cluster already has data: set
 // spec.restore.replaces, or, for an automatic restore (ifEmpty: Start), remove a stale replaces and keep the rest.
 // Applying a manifest does not remove a replaces that a patch has added.
-func consentAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
+func existingDataAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
 	spec.Replaces = nil
 	if spec.StartsIfEmpty() {
 		return reasons.RemoveStaleReplaces
@@ -64,18 +65,19 @@ func consentAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
 	return reasons.SetRestoreReplaces
 }
 
-// lockWarning returns the warning that a restore in place gives locks back to their old holders; empty if
-// spec.restore.leasedKeys is set. The operator reads no keys, so only the kubectl plugin can list the locks.
-func lockWarning(c *state.Cluster) string {
+// restoredLocksWarning returns the warning that a restore into an existing cluster brings back keys with a lease, and
+// so returns clients' distributed locks to their former holders; empty if spec.restore.leasedKeys is set. The operator
+// reads no keys, so only the kubectl plugin can list the locks.
+func restoredLocksWarning(c *state.Cluster) string {
 	if spec := c.Object.Spec.Restore; spec == nil || spec.LeasedKeys != nil || !c.Formed() {
 		return ""
 	}
 	return " (without leasedKeys: Drop, locks return to old holders)"
 }
 
-// warnOfLeftoverConsent notes that spec.restore.replaces is left over from a one-time restore, and disables the
+// warnOfStaleReplacesField notes that spec.restore.replaces is left over from a one-time restore, and disables the
 // automatic restore (ifEmpty: Start).
-func warnOfLeftoverConsent(w *planner.Planner) {
+func warnOfStaleReplacesField(w *planner.Planner) {
 	c, spec := w.Cluster, w.Cluster.Object.Spec.Restore
 	if spec != nil && spec.Replaces != nil && ptr.Deref(spec.IfEmpty, "") == v1alpha1.IfEmptyStart &&
 		c.RestoreHasBegun() && c.ActiveReseed() == nil {
@@ -84,17 +86,18 @@ func warnOfLeftoverConsent(w *planner.Planner) {
 	}
 }
 
-// warnOfLocks keeps the warning about restored locks in the status from the start of a restore in place until
-// spec.restore is removed.
-func warnOfLocks(w *planner.Planner) {
-	if lockWarning(w.Cluster) != "" && w.Cluster.RestoreHasBegun() && w.Cluster.Object.Spec.Restore.Replaces != nil {
+// warnOfRestoredLocks notes in the status that a restore into an existing cluster also brings back keys with a lease,
+// so that a client's expired lock can become valid again. The note stays until spec.restore is removed.
+func warnOfRestoredLocks(w *planner.Planner) {
+	if restoredLocksWarning(w.Cluster) != "" && w.Cluster.RestoreHasBegun() &&
+		w.Cluster.Object.Spec.Restore.Replaces != nil {
 		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "spec.restore.leasedKeys is not set").
 			Then("The restore therefore includes keys with a lease, which can return a lock to a former holder"))
 	}
 }
 
-// awaitArchive keeps a new cluster from starting while the source of its restore is unknown.
-func awaitArchive(w *planner.Planner) {
+// blockStartUntilBackupIsKnown keeps a new cluster from starting while the source of its restore is unknown.
+func blockStartUntilBackupIsKnown(w *planner.Planner) {
 	cause := reasons.RestoreRefused
 	if w.Cluster.Object.Spec.Restore.StartsIfEmpty() {
 		cause = reasons.ArchiveNotApplied
@@ -108,13 +111,13 @@ func awaitArchive(w *planner.Planner) {
 func refuseStaleRestore(w *planner.Planner) {
 	c := w.Cluster
 	w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
-		"no member starts: this cluster is new"+otherClusterSuffix(c)+", so the data could be outdated").
+		"no member starts: this cluster is new"+clusterIDMismatchSuffix(c)+", so the data could be outdated").
 		Do(reasons.ChooseRestore.With(metadata.FormatID(c.Latch.ClusterID))).Blocking(planner.Everything))
 }
 
-// otherClusterSuffix returns a clause for a message, which says that spec.restore.replaces names another cluster; empty
-// if the field is not set. The caller knows that the ID does not match.
-func otherClusterSuffix(c *state.Cluster) string {
+// clusterIDMismatchSuffix returns a clause for a message, which says that spec.restore.replaces names another cluster;
+// empty if the field is not set. The caller knows that the ID does not match.
+func clusterIDMismatchSuffix(c *state.Cluster) string {
 	if id := c.Restore.Asked.Replaces; id != nil {
 		return ", and spec.restore.replaces names another cluster (" + *id + ")"
 	}

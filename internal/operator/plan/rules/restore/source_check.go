@@ -12,10 +12,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckSource warns if the cluster is backed up to an EtcdArchive, but spec.restore names other data, so that a cluster
-// recreated from the same manifest would not get the backup. A spec with replaces needs no warning, because a new
-// cluster refuses it.
-func CheckSource(c *state.Cluster, report planner.Reporter) {
+// CheckRestoreUsesOwnArchive warns if the cluster is backed up to an EtcdArchive, but spec.restore names other data, so
+// that a cluster recreated from the same manifest would not get the backup. A spec with replaces needs no warning,
+// because a new cluster refuses it.
+func CheckRestoreUsesOwnArchive(c *state.Cluster, report planner.Reporter) {
 	spec := c.Object.Spec.Restore
 	if spec == nil || spec.Replaces != nil || c.WantsRestore() {
 		return

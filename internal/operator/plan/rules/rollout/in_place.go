@@ -50,7 +50,7 @@ func ResizeInPlace(w *planner.Planner) {
 			wanting = append(wanting, m)
 		}
 	}
-	if reportFitsNoNode(w) {
+	if reportMemberThatFitsNoNode(w) {
 		return
 	}
 	for _, m := range c.MembersWith(resizePending) {
@@ -60,8 +60,8 @@ func ResizeInPlace(w *planner.Planner) {
 			w.Report(reasons.ResizeFailed.With(failure).Of(m.Name))
 		}
 	}
-	if slices.ContainsFunc(c.Members, mayRunShort) { // until its resize ends, only that member is resized again
-		wanting = slices.DeleteFunc(wanting, func(m state.Member) bool { return !mayRunShort(m) })
+	if slices.ContainsFunc(c.Members, hasPendingRiskyResize) { // until its resize ends, only that member is resized again
+		wanting = slices.DeleteFunc(wanting, func(m state.Member) bool { return !hasPendingRiskyResize(m) })
 	}
 	if len(wanting) == 0 {
 		return
@@ -103,11 +103,11 @@ func resizePending(m state.Member) bool {
 	return m.Pod != nil && m.Pod.Resize.Pending != "" && !m.Pod.Resize.Infeasible
 }
 
-// mayRunShort reports whether the member has a pending resize after which it may run short of CPU or memory.
-func mayRunShort(m state.Member) bool { return resizePending(m) && !m.Pod.Resize.Harmless }
+// hasPendingRiskyResize reports whether the member has a pending resize after which it may run short of CPU or memory.
+func hasPendingRiskyResize(m state.Member) bool { return resizePending(m) && !m.Pod.Resize.Harmless }
 
-// reportFitsNoNode reports a member that can neither be resized nor recreated with the resources in the spec.
-func reportFitsNoNode(w *planner.Planner) bool {
+// reportMemberThatFitsNoNode reports a member that can neither be resized nor recreated with the resources in the spec.
+func reportMemberThatFitsNoNode(w *planner.Planner) bool {
 	for _, m := range w.Cluster.Voters() {
 		if !templates.FitsNoNode(w.Cluster, m) {
 			continue

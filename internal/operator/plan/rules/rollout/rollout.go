@@ -31,7 +31,7 @@ func ChangeMembers(w *planner.Planner) {
 	case c.VoterCount() > c.Replicas():
 	case n.Treatment != drift.Relocated && procedures.AwaitsClients(w, m, quorum.Stop, n):
 	case n.Treatment == drift.Patched:
-		patchPod(w, m, n.Activity, n.Why)
+		patchPodImage(w, m, n.Activity, n.Why)
 	case n.Treatment == drift.Recreated && n.ChangesPeerURL:
 		updatePeerURL(w, m, n.Activity, n.Why)
 	case n.Treatment == drift.Recreated:
@@ -60,10 +60,10 @@ func describeRemainingChanges(c *state.Cluster, m state.Member, changing []state
 	return message
 }
 
-// patchPod changes the image of a running Pod, which restarts its container. Invariants: those of
+// patchPodImage changes the image of a running Pod, which restarts its container. Invariants: those of
 // procedures.RestartMember; the data stays where it is, and the new etcd version is recorded on the volume before that
 // version runs.
-func patchPod(w *planner.Planner, m state.Member, activity, why string) {
+func patchPodImage(w *planner.Planner, m state.Member, activity, why string) {
 	if !procedures.MayInterrupt(w, m, activity, why) {
 		return
 	}

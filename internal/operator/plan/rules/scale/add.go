@@ -32,8 +32,8 @@ func addLearner(w *planner.Planner, slot int, activity, want string) {
 		w.Report(reasons.Wait(activity, want).Then("The certificates are not ready yet"))
 		return
 	}
-	if m := voterRejectingJoiners(c); m != nil {
-		awaitAcceptance(w, *m, activity, want)
+	if m := voterRejectingNewMembers(c); m != nil {
+		handleVoterRejectingNewMembers(w, *m, activity, want)
 		return
 	}
 	if verdict := health.ProjectQuorum(c, quorum.AddLearner, 0); !verdict.Allowed {
@@ -42,16 +42,16 @@ func addLearner(w *planner.Planner, slot int, activity, want string) {
 	}
 	w.Propose(planner.Membership, steps.AddLearner{
 		Slot: slot, Name: metadata.MemberName(c.Object.Name, slot),
-		PeerURL: joinerPeerURL(c, slot),
+		PeerURL: newMemberPeerURL(c, slot),
 	}, activity, want)
 	if w.Step() == nil && !w.WaitsFor(activity) {
 		w.Report(reasons.Wait(activity, want).Then("This is the next step"))
 	}
 }
 
-// awaitAcceptance reports that a voter would reject a new member, and transfers leadership away from that voter if it
-// cannot restart before the addition.
-func awaitAcceptance(w *planner.Planner, m state.Member, activity, want string) {
+// handleVoterRejectingNewMembers reports that a voter would reject a new member, and transfers leadership away from
+// that voter if it cannot restart before the addition.
+func handleVoterRejectingNewMembers(w *planner.Planner, m state.Member, activity, want string) {
 	c := w.Cluster
 	if c.Ephemeral() {
 		w.Report(reasons.Wait(activity, m.Name+" cannot accept a new member until it restarts, which would lose its data").
@@ -70,12 +70,12 @@ func awaitAcceptance(w *planner.Planner, m state.Member, activity, want string) 
 	}
 }
 
-// voterRejectingJoiners is a voter that keeps new members from joining, and that is the leader or can be restarted
+// voterRejectingNewMembers is a voter that keeps new members from joining, and that is the leader or can be restarted
 // immediately; nil if there is none. Either it does not trust the CA of the published peer certificate, because the old
 // CA was lost or has expired, or that certificate has expired and is renewed by a CA that it does not trust yet. Other
 // such voters may only be restartable after a member has joined, or never, if their volume would be deleted with their
 // Pod.
-func voterRejectingJoiners(c *state.Cluster) *state.Member {
+func voterRejectingNewMembers(c *state.Cluster) *state.Member {
 	voters := c.Voters()
 	healthy := 0
 	for _, m := range voters {
@@ -90,8 +90,8 @@ func voterRejectingJoiners(c *state.Cluster) *state.Member {
 	return nil
 }
 
-// joinerPeerURL is the peer URL of a new member. It uses https only if every member can dial that, because any of them
-// may become the leader and have to send it a snapshot.
-func joinerPeerURL(c *state.Cluster, slot int) string {
+// newMemberPeerURL is the peer URL of a new member. It uses https only if every member can dial that, because any of
+// them may become the leader and have to send it a snapshot.
+func newMemberPeerURL(c *state.Cluster, slot int) string {
 	return metadata.PeerURLWith(c.Object, slot, c.AllHaveCertificates())
 }

@@ -29,11 +29,11 @@ func MoveBack(w *planner.Planner) {
 	}
 	switch l := c.Learner(); {
 	case l == nil:
-		beginMoveBack(w)
+		addLearnerAtVacantOrdinal(w)
 	case l.Pod == nil:
 		requestExtraMemberDryRun(w, *l)
 	case !drift.LacksRoom(c, *l):
-	case membersMustChange(w):
+	case isRestartOrUpgradePending(w):
 		removeLearner(w, *l, "it has no node, and the voters must be changed first")
 	default:
 		p := missingEndpointsProblem(c, l.Name+" "+l.Reason)
@@ -44,16 +44,16 @@ func MoveBack(w *planner.Planner) {
 	}
 }
 
-// beginMoveBack adds a learner with the ordinal that a scale-down has left unused, unless Kubernetes would refuse its
-// Pod or its PVC.
-func beginMoveBack(w *planner.Planner) {
+// addLearnerAtVacantOrdinal adds a learner with the ordinal that a scale-down has left unused, unless Kubernetes would
+// refuse its Pod or its PVC.
+func addLearnerAtVacantOrdinal(w *planner.Planner) {
 	c := w.Cluster
 	slot, _ := drift.VacantSlot(c)
 	// Any ID will do for the dry run, because etcd has not assigned one yet.
 	joiner := state.Member{Slot: slot, Name: metadata.MemberName(c.Object.Name, slot), ID: 1, Learner: true}
 	want := "a member will move to the name " + joiner.Name + ", which the scale-down has left unused"
 	switch {
-	case w.Step() != nil, w.Forbids(planner.Membership), votersDown(c) != "", membersMustChange(w):
+	case w.Step() != nil, w.Forbids(planner.Membership), namesOfStoppedVoters(c) != "", isRestartOrUpgradePending(w):
 		if w.Idle() {
 			w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, want).Then("The voters must be changed first"))
 		}
@@ -72,9 +72,9 @@ func requestExtraMemberDryRun(w *planner.Planner, m state.Member) {
 	}
 }
 
-// membersMustChange reports whether a voter is about to be restarted, or the minor version is changing, which no
-// learner may be part of. A rollout that cannot continue does not count, because it may wait for days.
-func membersMustChange(w *planner.Planner) bool {
+// isRestartOrUpgradePending reports whether a voter is about to be restarted, or the minor version is changing, which
+// no learner may be part of. A rollout that cannot continue does not count, because it may wait for days.
+func isRestartOrUpgradePending(w *planner.Planner) bool {
 	c := w.Cluster
 	next, changing := drift.NextToChange(c)
 	rollsOut := len(changing) > 0 && remedy.WhyWouldNotReturn(c, next) == ""
@@ -84,11 +84,12 @@ func membersMustChange(w *planner.Planner) bool {
 	return w.PDB.ProtectAll || rollsOut || changesMinor
 }
 
-// whyMoveBackStops says why the learner that MoveBack added must be removed before anything else; empty if it need not.
+// whyGapFillingLearnerMustLeave says why the learner that MoveBack added must be removed before anything else; empty if
+// it need not.
 //
 // Invariant: a voter that has stopped, for any reason, gets its room back.
-func whyMoveBackStops(c *state.Cluster, l state.Member) string {
-	if down := votersDown(c); down != "" && l.Health != state.Healthy {
+func whyGapFillingLearnerMustLeave(c *state.Cluster, l state.Member) string {
+	if down := namesOfStoppedVoters(c); down != "" && l.Health != state.Healthy {
 		return "it could take the room of " + down
 	}
 	if l.Pod == nil && c.ExtraMemberDryRun.Refuses() {
@@ -97,9 +98,9 @@ func whyMoveBackStops(c *state.Cluster, l state.Member) string {
 	return ""
 }
 
-// votersDown names the voters that may need a new Pod, or are waiting for a node. A voter that the spread constraints
-// allow on no node (IsSkewed) does not count, because it gets no node before the learner does.
-func votersDown(c *state.Cluster) string {
+// namesOfStoppedVoters names the voters that may need a new Pod, or are waiting for a node. A voter that the spread
+// constraints allow on no node (IsSkewed) does not count, because it gets no node before the learner does.
+func namesOfStoppedVoters(c *state.Cluster) string {
 	return state.JoinNames(slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		return m.IsSkewed() || (m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung())
 	}))

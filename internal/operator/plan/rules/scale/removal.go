@@ -20,7 +20,7 @@ func FinishRemoval(w *planner.Planner) {
 	if !c.Etcd.Listed {
 		return
 	}
-	trimLaunched(w)
+	forgetRemovedMemberIDs(w)
 	record := steps.RecordRetired{Diverged: c.Remembered().HashesDiffer}
 	for _, v := range c.Leftovers.Volumes {
 		if !v.Retired {
@@ -40,7 +40,7 @@ func FinishRemoval(w *planner.Planner) {
 			w.Propose(planner.Cleanup, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member",
 				Force: force}, v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
 		}
-		removal := removalProblem(c, p)
+		removal := lingeringPodProblem(c, p)
 		if !p.Terminating || c.VoterCount() <= c.Replicas() { // the next surplus member needs neither its slot nor its node
 			removal.Blocks = planner.Membership
 		}
@@ -48,10 +48,11 @@ func FinishRemoval(w *planner.Planner) {
 	}
 }
 
-// trimLaunched drops removed members from the latch's list of the members that were ever launched. Counting them could
-// make an intact majority seem lost. Invariant: etcd's member list was read after the latch, a member is listed before
-// it is recorded, and nothing of a dropped member could be mistaken for a member's once the list is unavailable.
-func trimLaunched(w *planner.Planner) {
+// forgetRemovedMemberIDs drops removed members from the list, in the bootstrap ConfigMap, of the members that were ever
+// started. Counting them could make an intact majority seem lost. Invariant: etcd's member list was read after that
+// ConfigMap, a member is listed before it is recorded, and a dropped member has no Pod or PVC left that could pass for
+// a current member's while etcd's list is unavailable.
+func forgetRemovedMemberIDs(w *planner.Planner) {
 	if !w.Cluster.Formed() {
 		return
 	}
@@ -61,8 +62,8 @@ func trimLaunched(w *planner.Planner) {
 	}
 }
 
-// removalProblem says why the Pod of a removed member still exists, and what an administrator can do.
-func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
+// lingeringPodProblem says why the Pod of a removed member still exists, and what an administrator can do.
+func lingeringPodProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
 	p := reasons.Wait(v1alpha1.ReasonScalingDown, pod.Name+" is being removed").About(pod.Name)
 	switch {
 	case pod.Forced:

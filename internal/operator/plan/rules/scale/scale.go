@@ -26,7 +26,8 @@ func Up(w *planner.Planner) {
 	}
 }
 
-// AddBeforeRelocation adds one voter more than wanted when one must be relocated, which Down then removes.
+// AddBeforeRelocation adds an extra member when a voter must move to a new node or volume. Down then removes the old
+// voter.
 func AddBeforeRelocation(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Etcd.Listed || c.VoterCount() != c.Replicas() || w.Step() != nil {
@@ -34,12 +35,12 @@ func AddBeforeRelocation(w *planner.Planner) {
 	}
 	if relocating := drift.MembersToRelocate(c); len(relocating) > 0 {
 		m, n := relocating[0], drift.NeedOf(c, relocating[0])
-		if left := podDeletionWait(c, m); left > 0 {
+		if left := timeLeftToAwaitPodDeletion(c, m); left > 0 {
 			w.WakeAfter(left)
 			w.Report(reasons.Wait(n.Activity, m.Name+" will be replaced in a few seconds because "+n.Why).Of(m.Name))
 			return
 		}
-		addLearner(w, slotInPlaceOf(c, m), n.Activity,
+		addLearner(w, ordinalForReplacement(c, m), n.Activity,
 			fmt.Sprintf("%s will be replaced by a new member because %s", m.Name, n.Why))
 	}
 }
@@ -47,10 +48,10 @@ func AddBeforeRelocation(w *planner.Planner) {
 // podDeletionLag is how long after a PVC its Pod may still be deleted by the same command or script.
 const podDeletionLag = 10 * time.Second
 
-// podDeletionWait is how much longer to wait in case the Pod of a member whose PVC was just deleted is deleted too.
-// Without its Pod the member is replaced under its own name, which copies the data once; a relocation copies it twice.
-// A large clock skew relative to Kubernetes causes no wait.
-func podDeletionWait(c *state.Cluster, m state.Member) time.Duration {
+// timeLeftToAwaitPodDeletion is how much longer to wait in case the Pod of a member whose PVC was just deleted is
+// deleted too. Without its Pod the member is replaced under its own name, which copies the data once; a relocation
+// copies it twice. A large clock skew relative to Kubernetes causes no wait.
+func timeLeftToAwaitPodDeletion(c *state.Cluster, m state.Member) time.Duration {
 	if m.Volume == nil || !m.Volume.Terminating || c.VoterCount() == 1 {
 		return 0
 	}
@@ -60,9 +61,9 @@ func podDeletionWait(c *state.Cluster, m state.Member) time.Duration {
 	return 0
 }
 
-// slotInPlaceOf returns the ordinal for the new member that replaces the relocated member m. If m has an ordinal beyond
-// spec.replicas, the new member gets a lower ordinal that is vacant.
-func slotInPlaceOf(c *state.Cluster, m state.Member) int {
+// ordinalForReplacement returns the ordinal for the new member that replaces the relocated member m. If m has an
+// ordinal beyond spec.replicas, the new member gets a lower ordinal that is vacant.
+func ordinalForReplacement(c *state.Cluster, m state.Member) int {
 	if slot, vacant := drift.VacantSlot(c); vacant && health.MustMoveDown(c, m) {
 		return slot
 	}
@@ -83,7 +84,7 @@ func Down(w *planner.Planner) {
 	}
 	if leaving := drift.ReplacedVoter(c); leaving != nil {
 		procedures.CancelUnwantedRemovals(w, leaving.ID)
-		removeRelocated(w, *leaving)
+		removeReplacedVoter(w, *leaving)
 		return
 	}
 	why := state.SizeMismatch(c)
@@ -123,9 +124,9 @@ func removalCanWait(w *planner.Planner, m state.Member) bool {
 		without.FailureTolerance() <= health.ProjectQuorum(w.Cluster, quorum.None, 0).FailureTolerance()
 }
 
-// removeRelocated removes the voter that is being relocated, now that there is one more than desired. Invariant: all
-// others are proven healthy and ready, and none of them is leaving.
-func removeRelocated(w *planner.Planner, m state.Member) {
+// removeReplacedVoter removes the voter that is being relocated, now that there is one more than desired. Invariant:
+// all others are proven healthy and ready, and none of them is leaving.
+func removeReplacedVoter(w *planner.Planner, m state.Member) {
 	if n := drift.NeedOf(w.Cluster, m); procedures.MayStop(w, m, quorum.Remove, n.Activity, n.Why) &&
 		!procedures.AwaitsClients(w, m, quorum.Remove, n) {
 		procedures.RemoveMember(w, m, n.Activity, n.Why)

@@ -14,16 +14,16 @@ import (
 
 // These checks name the ways in which the cluster differs from a new one with the same manifest.
 
-// CheckKeptVersion notes that removing spec.version starts no upgrade or downgrade.
-func CheckKeptVersion(c *state.Cluster, report planner.Reporter) {
+// CheckVersionDiffersFromDefault notes that removing spec.version starts no upgrade or downgrade.
+func CheckVersionDiffersFromDefault(c *state.Cluster, report planner.Reporter) {
 	if c.Object.Spec.Version == nil && c.Version() != c.DefaultVersion {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("without spec.version, etcd stays on %s, although a "+
 			"new cluster would get %s", c.Version(), c.DefaultVersion)).Suggest(reasons.SetVersion.With(c.DefaultVersion)))
 	}
 }
 
-// CheckKeptLifetimes notes the lifetimes that apply only to the next CA or certificate.
-func CheckKeptLifetimes(c *state.Cluster, report planner.Reporter) {
+// CheckPendingCertificateLifetimes notes the lifetimes that apply only to the next CA or certificate.
+func CheckPendingCertificateLifetimes(c *state.Cluster, report planner.Reporter) {
 	if c.TLS == nil || !c.TLS.Managed {
 		return
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckIneffective notes flags and variables that the members accept, and that have no effect.
-func CheckIneffective(c *state.Cluster, report planner.Reporter) {
+// CheckIneffectiveSettings notes flags and variables that the members accept, and that have no effect.
+func CheckIneffectiveSettings(c *state.Cluster, report planner.Reporter) {
 	flags := member.ExtraArgs(c.Object)
 	flag := func(prefix string) string {
 		i := slices.IndexFunc(flags, func(a v1alpha1.ExtraArg) bool { return strings.HasPrefix(a.Name, prefix) })
@@ -40,7 +40,7 @@ func CheckIneffective(c *state.Cluster, report planner.Reporter) {
 		{flag("distributed-tracing-"), !has("enable-distributed-tracing", "t") && !has("enable-distributed-tracing", "1"),
 			"while tracing is off", reasons.EnableTracing},
 		{flag("auth-token-ttl"), has("auth-token", "jwt"), "on JWT tokens", reasons.SetTokenTTL},
-		{proxyOfMembers(c), true, "because members never use a proxy", reasons.SetProxyInstead},
+		{findProxyEnvVar(c), true, "because members never use a proxy", reasons.SetProxyInstead},
 	} {
 		if s.setting != "" && s.idle {
 			report(reasons.Note(v1alpha1.ReasonAsSpecified, s.setting+" has no effect "+s.when).
@@ -57,8 +57,8 @@ func CheckLogLevel(c *state.Cluster, report planner.Reporter) {
 	}
 }
 
-// proxyOfMembers names a proxy variable in the members' template; empty if there is none.
-func proxyOfMembers(c *state.Cluster) string {
+// findProxyEnvVar names a proxy variable in the members' template; empty if there is none.
+func findProxyEnvVar(c *state.Cluster) string {
 	for _, v := range member.PodTemplateSpec(c.Object).Env {
 		if slices.Contains([]string{"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"}, strings.ToUpper(v.Name)) {
 			return v.Name + " in spec.podTemplate.spec.env"
@@ -79,8 +79,9 @@ func CheckPullSecrets(c *state.Cluster, report planner.Reporter) {
 		Suggest(reasons.CopyPullSecret.With(c.Object.Namespace)))
 }
 
-// CheckIgnoredValues repeats the warning of the cluster chart, because Helm does not print the notes of a dependency.
-func CheckIgnoredValues(c *state.Cluster, report planner.Reporter) {
+// CheckIgnoredHelmValues repeats the warning of the cluster chart, because Helm does not print the notes of a
+// dependency.
+func CheckIgnoredHelmValues(c *state.Cluster, report planner.Reporter) {
 	if words := strings.Fields(c.Object.Annotations[metadata.AnnotationIgnoredValues]); len(words) > 0 {
 		report(reasons.ValuesIgnored.With(strings.Join(words, " ")))
 	}

@@ -55,7 +55,7 @@ func ReportMembers(w *planner.Planner) {
 	}
 	for _, m := range c.MembersWith(state.Member.Slow) {
 		s := m.Slowness
-		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(slowResponse(c, m)).
+		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(describeHandlingOfSlowMember(c, m)).
 			Do(remedy.SlowAdvice(c, m))
 		switch {
 		case !s.Outlier:
@@ -73,8 +73,8 @@ func ReportMembers(w *planner.Planner) {
 	}
 }
 
-// slowResponse says what the operator does about a member that is far slower than the others.
-func slowResponse(c *state.Cluster, m state.Member) string {
+// describeHandlingOfSlowMember says what the operator does about a member that is far slower than the others.
+func describeHandlingOfSlowMember(c *state.Cluster, m state.Member) string {
 	avoids := fmt.Sprintf("The operator keeps clients away from it until it has been normal for %.0f minutes",
 		m.Slowness.RecoveryTime().Minutes())
 	switch off := traffic.WhySlownessOnlyReported(c); {
@@ -98,7 +98,8 @@ func slowResponse(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// restartedRecently reports whether the member has used up its budget of restarts for being slow.
+// restartedRecently reports whether the member was restarted for being slow so recently that the backoff allows no
+// further restart yet.
 func restartedRecently(c *state.Cluster, m state.Member) bool {
 	return m.Volume != nil && !traffic.WithinBudget(c, m, m.Volume.SlowRestart)
 }

@@ -39,11 +39,11 @@ const (
 // DefragmentAtRest reclaims unused space in the database files when all members are healthy and nothing else is
 // pending. It comes last because it is never urgent. ResolveNoSpace handles a full quota.
 func DefragmentAtRest(w *planner.Planner) {
-	recordDefragmentationCopies(w)
+	recordDefragmentationLeftovers(w)
 	c := w.Cluster
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	disabled := ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled
-	if procedures.ReadmitToServices(w, defragmentationPatience) || disabled || !atRest(w) {
+	if procedures.ReadmitToServices(w, defragmentationPatience) || disabled || !isClusterHealthyAndIdle(w) {
 		return
 	}
 	fragmented := dueForDefragmentation(w)
@@ -92,9 +92,9 @@ func dueForDefragmentation(w *planner.Planner) (due []state.Member) {
 	return due
 }
 
-// recordDefragmentationCopies records on each PVC how much space the temporary database copies of interrupted
+// recordDefragmentationLeftovers records on each PVC how much space the temporary database copies of interrupted
 // defragmentations may still take, and reports that space.
-func recordDefragmentationCopies(w *planner.Planner) {
+func recordDefragmentationLeftovers(w *planner.Planner) {
 	for _, m := range w.Cluster.Members {
 		if m.Volume == nil || !m.Probe.Answered || m.Defragmentation.Running {
 			continue
@@ -129,7 +129,7 @@ func defragmentNext(w *planner.Planner, fragmented []state.Member) {
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("the defragmentation of %s failed (%s) and will "+
 				"be retried at %s", m.Name, state.Truncate(m.Defragmentation.Err, state.MaxQuoted),
 				m.Defragmentation.Ended.Add(retry).UTC().Format(time.RFC3339))).Of(m.Name))
-		case roomAfterCopy(m) < 0:
+		case freeBytesDuringDefragmentation(m) < 0:
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				m.Name+" cannot be defragmented because its volume has no space for a copy of the data").Of(m.Name).
 				Suggest(reasons.MakeRoom.With(largerVolumesAdvice(c))).AtRest())
@@ -146,9 +146,10 @@ func defragmentNext(w *planner.Planner, fragmented []state.Member) {
 }
 
 // drainAndDefragment defragments the member. If that would keep clients waiting, it first restarts the member to move
-// them away. Its next Pod stays out of the Services (objects.keptFromClients), but votes while it is defragmented.
+// them away. Its next Pod stays out of the Services (objects.votersToExcludeFromServices), but votes while it is
+// defragmented.
 func drainAndDefragment(w *planner.Planner, m state.Member) {
-	if regainsLeadership(w.Cluster, m) {
+	if wouldRegainLeadership(w.Cluster, m) {
 		w.Report(reasons.Note(v1alpha1.ReasonDefragmenting,
 			m.Name+" is the leader and will be defragmented once another voter is on a node that is not cordoned").Of(m.Name))
 		return
@@ -173,8 +174,9 @@ func drainAndDefragment(w *planner.Planner, m state.Member) {
 	}
 }
 
-// atRest reports whether all members are healthy and ready, and that there is nothing to do or to wait for.
-func atRest(w *planner.Planner) bool {
+// isClusterHealthyAndIdle reports whether all members are healthy and ready, and that there is nothing to do or to wait
+// for.
+func isClusterHealthyAndIdle(w *planner.Planner) bool {
 	c := w.Cluster
 	ready := !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return !drift.LacksRoom(c, m) && (m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating)

@@ -33,10 +33,11 @@ func pickLeaderLast(w *planner.Planner, members []state.Member) state.Member {
 	return slices.MinFunc(members, func(a, b state.Member) int { return leads(a) - leads(b) })
 }
 
-// roomAfterCopy is the free space, in bytes, that would remain on the member's volume next to the copy that a
-// defragmentation writes. Ephemeral storage, whose size is unknown, counts as sufficient. If an earlier defragmentation
-// has left a copy behind, the next one may do so too, and the database must still be able to grow to its quota.
-func roomAfterCopy(m state.Member) int64 {
+// freeBytesDuringDefragmentation is the free space, in bytes, that would remain on the member's volume next to the copy
+// that a defragmentation writes. Ephemeral storage, whose size is unknown, counts as sufficient. If an earlier
+// defragmentation has left a copy behind, the next one may do so too, and the database must still be able to grow to
+// its quota.
+func freeBytesDuringDefragmentation(m state.Member) int64 {
 	if m.Volume == nil || m.Volume.Capacity == 0 {
 		return 0
 	}
@@ -74,8 +75,8 @@ func restartsBeforeDefragmentation(c *state.Cluster, m state.Member) bool {
 	return large && m.Pod.Drains && !c.Ephemeral() && c.VoterCount() > 1
 }
 
-// regainsLeadership reports whether the member leads, and would get the leadership back at once if it gave it up.
-func regainsLeadership(c *state.Cluster, m state.Member) bool {
+// wouldRegainLeadership reports whether the member leads, and would get the leadership back at once if it gave it up.
+func wouldRegainLeadership(c *state.Cluster, m state.Member) bool {
 	if c.Etcd.Leader != m.ID || traffic.TooSlowToLead(c, m) {
 		return false
 	}

@@ -15,16 +15,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckStorageLimit warns about ephemeral members that their kubelets would evict before etcd's quota stops writes. It
-// reads the live Pods, because a LimitRange or the platform may have set the limit.
-func CheckStorageLimit(c *state.Cluster, report planner.Reporter) {
+// CheckEphemeralStorageLimit warns about ephemeral members that their kubelets would evict before etcd's quota stops
+// writes. It reads the live Pods, because a LimitRange or the platform may have set the limit.
+func CheckEphemeralStorageLimit(c *state.Cluster, report planner.Reporter) {
 	for _, m := range c.Members {
-		if m.Pod == nil || m.Pod.Evicted != "" || m.Pod.StorageLimit == 0 || m.Pod.StorageLimit >= diskNeed(c, *m.Pod) {
+		if m.Pod == nil || m.Pod.Evicted != "" || m.Pod.StorageLimit == 0 ||
+			m.Pod.StorageLimit >= ephemeralStorageNeeded(c, *m.Pod) {
 			continue
 		}
 		report(reasons.StorageLimitTooLow.With(fmt.Sprintf("%s is too low for the database quota of %s",
-			state.FormatBytes(m.Pod.StorageLimit), state.FormatBytes(quotaOf(c, *m.Pod)))).
-			Do(reasons.SetStorageLimit.With(inWholeGiB(diskNeed(c, *m.Pod)))))
+			state.FormatBytes(m.Pod.StorageLimit), state.FormatBytes(databaseQuotaOf(c, *m.Pod)))).
+			Do(reasons.SetStorageLimit.With(inWholeGiB(ephemeralStorageNeeded(c, *m.Pod)))))
 		return
 	}
 }
@@ -38,7 +39,7 @@ func CheckEvictions(c *state.Cluster, report planner.Reporter) {
 		}
 		p := reasons.OfEviction(m.Pod.Evicted).Of(m.Name)
 		if p.Cause == reasons.StorageLimitExceeded {
-			p = p.Do(reasons.SetStorageLimit.With(inWholeGiB(max(2*m.Pod.StorageLimit, diskNeed(c, *m.Pod)))))
+			p = p.Do(reasons.SetStorageLimit.With(inWholeGiB(max(2*m.Pod.StorageLimit, ephemeralStorageNeeded(c, *m.Pod)))))
 		}
 		switch {
 		case c.Ephemeral() && quorumloss.Current(c) != nil:
@@ -50,21 +51,23 @@ func CheckEvictions(c *state.Cluster, report planner.Reporter) {
 	}
 }
 
-// diskNeed is how much ephemeral storage a member's data can take: a full database, a defragmentation's copy and the
-// log, up to sizeLimit. Data on a volume or in memory does not count against that limit.
-func diskNeed(c *state.Cluster, p state.Pod) int64 {
+// ephemeralStorageNeeded is how much ephemeral storage a member's data can take: a full database, a defragmentation's
+// copy and the log, up to sizeLimit. Data on a volume or in memory does not count against that limit.
+func ephemeralStorageNeeded(c *state.Cluster, p state.Pod) int64 {
 	e := c.Object.Spec.Storage.Ephemeral
 	if e == nil || ptr.Deref(e.Medium, v1alpha1.EphemeralDisk) != v1alpha1.EphemeralDisk {
 		return 0
 	}
-	need := 2*quotaOf(c, p) + member.LogRoom(sizing.StorageBytes(c))
+	need := 2*databaseQuotaOf(c, p) + member.LogRoom(sizing.StorageBytes(c))
 	if e.SizeLimit != nil {
 		return min(need, e.SizeLimit.Value())
 	}
 	return need
 }
 
-func quotaOf(c *state.Cluster, p state.Pod) int64 { return cmp.Or(p.Quota, sizing.WantedQuota(c)) }
+func databaseQuotaOf(c *state.Cluster, p state.Pod) int64 {
+	return cmp.Or(p.Quota, sizing.WantedQuota(c))
+}
 
 func inWholeGiB(bytes int64) string {
 	const gib = 1 << 30

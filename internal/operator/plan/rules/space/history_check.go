@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckHistory warns that the data or its history will fill the quota, and when.
-func CheckHistory(c *state.Cluster, report planner.Reporter) {
+// CheckDatabaseGrowth warns that the data or its history will fill the quota, and when.
+func CheckDatabaseGrowth(c *state.Cluster, report planner.Reporter) {
 	warn := func(p reasons.Problem) {
 		p.Deadline = c.Etcd.FullAt
 		report(p)
@@ -21,28 +21,28 @@ func CheckHistory(c *state.Cluster, report planner.Reporter) {
 	switch {
 	case sizing.QuotaReached(c):
 	case c.Etcd.History.MostlyCurrent:
-		if almostFull(c) {
+		if isDatabaseAlmostFull(c) {
 			warn(reasons.KeysAlmostFillQuota.With(fmt.Sprintf("%d%%", state.AlmostFullPercent)).
-				Do(spaceAction(c, []reasons.Action{reasons.DeleteAndCompact})))
+				Do(fullDatabaseAdvice(c, []reasons.Action{reasons.DeleteAndCompact})))
 		}
 	case c.AutoCompaction() == nil && c.Etcd.History.Growing:
 		warn(reasons.HistoryGrowing.With(fmt.Sprintf("%d%%", state.HistoryAlertPercent)))
-	case almostFull(c):
+	case isDatabaseAlmostFull(c):
 		todo := []reasons.Action{reasons.DeleteAndCompact}
 		if c.AutoCompaction() != nil {
 			todo = append(todo, reasons.ShortenRetention)
 		}
-		warn(reasons.DatabaseAlmostFull.With(fmt.Sprintf("%d%%", state.AlmostFullPercent)).Do(spaceAction(c, todo)))
+		warn(reasons.DatabaseAlmostFull.With(fmt.Sprintf("%d%%", state.AlmostFullPercent)).Do(fullDatabaseAdvice(c, todo)))
 	}
 }
 
 // CheckCompaction recommends automatic compaction, or more space if that would not help, until
-// CheckHistory or the alarm says more.
+// CheckDatabaseGrowth or the alarm says more.
 func CheckCompaction(c *state.Cluster, report planner.Reporter) {
 	halfFull := func(m state.Member) bool { return m.UsesQuota(state.HistoryHintPercent) }
 	nearlyFull := func(m state.Member) bool { return m.UsesQuota(state.HistoryAlertPercent) }
 	switch {
-	case c.AutoCompaction() != nil, sizing.QuotaReached(c), almostFull(c):
+	case c.AutoCompaction() != nil, sizing.QuotaReached(c), isDatabaseAlmostFull(c):
 	case c.Etcd.History.MostlyCurrent:
 		if slices.ContainsFunc(c.Members, nearlyFull) && volumes.MaxSize(c) <= sizing.CommonVolumeSize(c) {
 			report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the database uses more than %d%% of its quota, "+

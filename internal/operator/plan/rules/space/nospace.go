@@ -35,12 +35,12 @@ func ResolveNoSpace(w *planner.Planner) {
 	}
 	if slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.IsCorrupt(c, m) }) {
 		// etcd compacts nothing before that is settled (server/etcdserver/apply/corrupt.go, Compaction).
-		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, describeFull(names)).
+		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, describeMembersAtQuota(names)).
 			About(reasons.Corruption).
 			Then("The member with corrupt data must be replaced first, so do not disarm any alarm yet"))
 		return
 	}
-	full := reasons.Wait(v1alpha1.ReasonAlarm, describeFull(names)+", so etcd is rejecting writes")
+	full := reasons.Wait(v1alpha1.ReasonAlarm, describeMembersAtQuota(names)+", so etcd is rejecting writes")
 	if above := membersAboveQuota(c); len(above) == 1 && above[0].Learner {
 		// etcd defragments no learner (server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
 		w.Report(full.Then("Learner " + above[0].Name + " will be defragmented once it is promoted"))
@@ -49,10 +49,10 @@ func ResolveNoSpace(w *planner.Planner) {
 	if !replacementInProgress(c) {
 		full.Blocks = planner.Membership
 	}
-	w.Report(full.Then(makeSpace(w, raised)))
+	w.Report(full.Then(freeDatabaseSpace(w, raised)))
 }
 
-func describeFull(names []string) string {
+func describeMembersAtQuota(names []string) string {
 	if len(names) == 1 {
 		return names[0] + " has reached its quota"
 	}
@@ -66,14 +66,15 @@ func replacementInProgress(c *state.Cluster) bool {
 		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return health.WhyLost(c, m) != "" })
 }
 
-// makeSpace takes the next step that helps, and says what it is or what an administrator must do.
-func makeSpace(w *planner.Planner, raised []state.Alarm) string {
+// freeDatabaseSpace proposes the next step toward clearing the NOSPACE alarm. It returns a sentence for the status,
+// which describes that step or what an administrator must do.
+func freeDatabaseSpace(w *planner.Planner, raised []state.Alarm) string {
 	c := w.Cluster
 	if w.Forbids(planner.Membership) || !c.Etcd.Listed {
 		return "Another operation must finish first"
 	}
 	above := membersAboveQuota(c)
-	if silent := silentMembers(c); silent != "" {
+	if silent := namesOfUnresponsiveMembers(c); silent != "" {
 		return "The operator continues once " + silent + " responds"
 	}
 	if len(above) == 0 {
@@ -87,20 +88,20 @@ func makeSpace(w *planner.Planner, raised []state.Alarm) string {
 	// A quota sized for volumes that are still being expanded would let them fill up, and a restart would lose ephemeral
 	// data.
 	if small := membersBelowWantedQuota(c); len(small) > 0 && !expansionProgresses(c) && !c.Ephemeral() {
-		return raiseQuota(w, small)
+		return restartForLargerQuota(w, small)
 	}
 	unseen := c.MembersWith(func(m state.Member) bool { return mayHaveUnreportedFreeSpace(c, m) })
 	switch {
 	case len(full) == 0:
-		return defragmentAbove(w, above)
+		return defragmentOversizedDatabases(w, above)
 	case !c.MayCompact():
-		return askForSpace(w, full, "")
+		return askUserToFreeSpace(w, full, "")
 	case !c.Etcd.History.Compacted:
 		return compactHistory(w, full)
 	case len(unseen) > 0:
-		return defragmentAbove(w, unseen)
+		return defragmentOversizedDatabases(w, unseen)
 	default:
-		return askForSpace(w, full, "")
+		return askUserToFreeSpace(w, full, "")
 	}
 }
 
@@ -132,27 +133,27 @@ func disarmNoSpace(w *planner.Planner, raised []state.Alarm) {
 	}
 }
 
-// raiseQuota restarts a member whose quota is smaller than the spec and the volumes allow by now.
-func raiseQuota(w *planner.Planner, small []state.Member) string {
+// restartForLargerQuota restarts a member whose quota is smaller than the spec and the volumes allow by now.
+func restartForLargerQuota(w *planner.Planner, small []state.Member) string {
 	m := pickLeaderLast(w, small)
 	procedures.RestartMember(w, m, v1alpha1.ReasonAlarm, "it must load a larger quota")
 	return fmt.Sprintf("Members are restarting one at a time with a quota of %s: %s",
 		state.FormatBytes(sizing.StartingQuota(w.Cluster)), state.JoinNames(small))
 }
 
-// defragmentAbove defragments the next of the members whose database file is too large for the quota, although their
-// data would fit. It returns a sentence for the status.
-func defragmentAbove(w *planner.Planner, above []state.Member) string {
+// defragmentOversizedDatabases defragments the next of the members whose database file is too large for the quota,
+// although their data would fit. It returns a sentence for the status.
+func defragmentOversizedDatabases(w *planner.Planner, above []state.Member) string {
 	c := w.Cluster
 	var rested []state.Member
 	for _, m := range above {
 		if m.Learner {
 			continue // it is defragmented once it votes; see ResolveNoSpace
 		}
-		if roomAfterCopy(m) < 0 && expansionProgresses(c) {
+		if freeBytesDuringDefragmentation(m) < 0 && expansionProgresses(c) {
 			return m.Name + " will be defragmented once its volume is expanded"
 		}
-		if roomAfterCopy(m) < 0 {
+		if freeBytesDuringDefragmentation(m) < 0 {
 			w.Report(reasons.DatabaseFull.About(m.Name).Do(reasons.GrowToDefragment.With(largerVolumesAdvice(c))))
 			return m.Name + " can be defragmented once its volume is larger: " + largerVolumesAdvice(c).String()
 		}
@@ -163,7 +164,8 @@ func defragmentAbove(w *planner.Planner, above []state.Member) string {
 	}
 	if len(rested) == 0 {
 		w.WakeAfter(operationRetry)
-		return askForSpace(w, above, ", because a defragmentation did not help"+failureSuffix(above[0].Defragmentation))
+		return askUserToFreeSpace(w, above,
+			", because a defragmentation did not help"+failureSuffix(above[0].Defragmentation))
 	}
 	m := pickLeaderLast(w, rested)
 	defragmentMember(w, m, v1alpha1.ReasonAlarm, "its database file has reached the quota, and much of it is unused")
@@ -176,8 +178,9 @@ const (
 	compactionRetry = time.Minute
 )
 
-// compactHistory drops history. Invariant: the spec permits it; only what was overwritten or deleted, and is older than
-// the revisions to keep, is lost. That is checked again on a live observation just before the step.
+// compactHistory proposes a compaction of etcd's old revisions, and returns a sentence for the status. Invariant: the
+// spec permits it; only what was overwritten or deleted, and is older than the revisions to keep, is lost. That is
+// checked again on a live observation just before the step.
 func compactHistory(w *planner.Planner, full []state.Member) string {
 	c := w.Cluster
 	last, rest := c.Etcd.Compaction, compactionRest
@@ -189,7 +192,7 @@ func compactHistory(w *planner.Planner, full []state.Member) string {
 		return "Its history will be compacted once etcd reports its latest revision"
 	case endedWithin(c, last, rest):
 		w.WakeAfter(last.Ended.Add(rest).Sub(c.Now))
-		askForSpace(w, full, "")
+		askUserToFreeSpace(w, full, "")
 		return "Its history was compacted" + failureSuffix(last) + ", and will be compacted again shortly"
 	}
 	consent := "maintenance.compactOnNoSpace"
@@ -202,9 +205,9 @@ func compactHistory(w *planner.Planner, full []state.Member) string {
 		state.Count(int(c.KeepRevisions()), "revision"))
 }
 
-// askForSpace reports what an administrator can do when the operator is not allowed to act, or its actions do not help.
-// It returns a short form of that advice for the status message.
-func askForSpace(w *planner.Planner, full []state.Member, why string) string {
+// askUserToFreeSpace reports what an administrator can do when the operator is not allowed to act, or its actions do
+// not help. It returns a short form of that advice for the status message.
+func askUserToFreeSpace(w *planner.Planner, full []state.Member, why string) string {
 	c := w.Cluster
 	todo := []reasons.Action{reasons.DeleteAndCompact}
 	switch {
@@ -216,7 +219,7 @@ func askForSpace(w *planner.Planner, full []state.Member, why string) string {
 	case c.KeepRevisions() > 1:
 		todo = append(todo, reasons.LowerKeepRevisions)
 	}
-	w.Report(reasons.DatabaseFull.About(state.JoinNames(full)).Do(spaceAction(c, todo)))
+	w.Report(reasons.DatabaseFull.About(state.JoinNames(full)).Do(fullDatabaseAdvice(c, todo)))
 	if why != "" {
 		todo = []reasons.Action{reasons.DeleteData}
 	}
@@ -249,9 +252,9 @@ func dataSize(c *state.Cluster, m state.Member) int64 {
 	return size
 }
 
-// silentMembers names the members that may be running but do not report their size. One that is known to be down does
-// not count: if it restarts above its quota, it raises the alarm again.
-func silentMembers(c *state.Cluster) string {
+// namesOfUnresponsiveMembers names the members that may be running but do not report their size. One that is known to
+// be down does not count: if it restarts above its quota, it raises the alarm again.
+func namesOfUnresponsiveMembers(c *state.Cluster) string {
 	return state.JoinNames(c.MembersWith(func(m state.Member) bool {
 		return !m.Probe.Answered && m.Pod != nil && (m.Health == state.Unknown || m.Pod.Running)
 	}))

@@ -32,7 +32,7 @@ func HoldQuotaEdit(w *planner.Planner) {
 	quota := sizing.WantedQuota(c)
 	above := sizing.TooLargeForQuota(c, quota)
 	asks := fmt.Sprintf("the new quota of %s, and with it the change to %s, is on hold: ", state.FormatBytes(quota),
-		editsOf(c, held))
+		describeEditsOnHold(c, held))
 	data := slices.DeleteFunc(slices.Clone(above), func(m state.Member) bool {
 		return !m.Probe.Answered || state.Percent(m.Probe.DBSizeInUse, quota) < sizing.HighPercent
 	})
@@ -56,8 +56,8 @@ func HoldQuotaEdit(w *planner.Planner) {
 	}
 }
 
-// editsOf names the other spec changes that are on hold with the quota.
-func editsOf(c *state.Cluster, held []state.Member) string {
+// describeEditsOnHold names the other spec changes that are on hold with the quota.
+func describeEditsOnHold(c *state.Cluster, held []state.Member) string {
 	var fields []string
 	for _, m := range held {
 		version, _ := drift.TargetVersion(c, m)
@@ -91,7 +91,7 @@ func defragmentForQuota(w *planner.Planner, above []state.Member) (what string, 
 	}
 	for _, m := range above {
 		switch {
-		case roomAfterCopy(m) < 0:
+		case freeBytesDuringDefragmentation(m) < 0:
 			return m.Name + " cannot be defragmented because its volume has no space for a copy of the data",
 				reasons.MakeRoom.With(largerVolumesAdvice(c))
 		case endedWithin(c, m.Defragmentation, operationRetry):
@@ -100,7 +100,7 @@ func defragmentForQuota(w *planner.Planner, above []state.Member) (what string, 
 		}
 	}
 	m := pickLeaderLast(w, above)
-	if regainsLeadership(c, m) {
+	if wouldRegainLeadership(c, m) {
 		return m.Name + " is the leader and will be defragmented once another voter is on a node that is not cordoned",
 			reasons.NoAction
 	}
@@ -108,9 +108,9 @@ func defragmentForQuota(w *planner.Planner, above []state.Member) (what string, 
 	return "database files will be defragmented first: " + names, reasons.NoAction
 }
 
-// spaceAction returns the advice for a full database: the actions in todo, the ways to get a larger quota, and the
-// commands that they need.
-func spaceAction(c *state.Cluster, todo []reasons.Action) reasons.Action {
+// fullDatabaseAdvice returns the advice for a full database: the actions in todo, the ways to get a larger quota, and
+// the commands that they need.
+func fullDatabaseAdvice(c *state.Cluster, todo []reasons.Action) reasons.Action {
 	name := c.Object.Name + " -n " + c.Object.Namespace
 	return reasons.FindWhatFillsDatabase.With(reasons.Either(append(todo, largerQuotaAdvice(c)...)...), name)
 }
@@ -132,10 +132,10 @@ func largerQuotaAdvice(c *state.Cluster) []reasons.Action {
 	}
 }
 
-// almostFull reports whether the data is near the quota, and no quota with enough room is on its way.
-func almostFull(c *state.Cluster) bool {
+// isDatabaseAlmostFull reports whether the data is near the quota, and no quota with enough room is on its way.
+func isDatabaseAlmostFull(c *state.Cluster) bool {
 	size := sizing.CommonVolumeSize(c)
-	coming := member.QuotaBackendBytes(c.Object, max(size, dueGrowth(c, size).to))
+	coming := member.QuotaBackendBytes(c.Object, max(size, neededExpansion(c, size).to))
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return c.AlmostFull(m) &&
 			(coming <= m.Quota() || state.Percent(m.Probe.DBSizeInUse, coming) >= state.AlmostFullPercent)

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckLogRoom warns about write-ahead logs that can fill a member's storage.
-func CheckLogRoom(c *state.Cluster, report planner.Reporter) {
+// CheckSpaceForWAL warns about write-ahead logs that can fill a member's storage.
+func CheckSpaceForWAL(c *state.Cluster, report planner.Reporter) {
 	if c.Ephemeral() && c.Object.Spec.Storage.Ephemeral.SizeLimit == nil {
 		if limit := member.MemoryOfData(c.Object); limit > 0 {
 			report(reasons.Note(v1alpha1.ReasonAsSpecified,
@@ -27,7 +27,7 @@ func CheckLogRoom(c *state.Cluster, report planner.Reporter) {
 	if c.Ephemeral() {
 		place, field = "ephemeral storage of "+state.FormatBytes(sizing.StorageBytes(c)), "storage.ephemeral.sizeLimit"
 	}
-	if outgrown := c.MembersWith(logOutgrows(c)); len(outgrown) > 0 {
+	if outgrown := c.MembersWith(walMayExceedReservedSpace(c)); len(outgrown) > 0 {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified, "the write-ahead log of "+state.Abbreviate(state.Names(outgrown))+
 			" can fill their "+place+" until they are restarted").Suggest(reasons.RestartMembers))
 	}
@@ -44,8 +44,9 @@ func CheckLogRoom(c *state.Cluster, report planner.Reporter) {
 	}
 }
 
-// CheckQuotaRoom notes a quota that leaves the storage too little room for the log and for a defragmentation's copy.
-func CheckQuotaRoom(c *state.Cluster, report planner.Reporter) {
+// CheckQuotaFitsStorage notes a quota that leaves the storage too little room for the log and for a defragmentation's
+// copy.
+func CheckQuotaFitsStorage(c *state.Cluster, report planner.Reporter) {
 	size, field := max(sizing.StorageBytes(c), volumes.SpecSize(c)), "storage.size"
 	switch {
 	case c.Ephemeral() && c.Object.Spec.Storage.Ephemeral.SizeLimit == nil:
@@ -65,8 +66,8 @@ func CheckQuotaRoom(c *state.Cluster, report planner.Reporter) {
 	}
 }
 
-// CheckMemoryRoom warns about a memory limit that leaves the database too little room. etcd maps the whole file.
-func CheckMemoryRoom(c *state.Cluster, report planner.Reporter) {
+// CheckMemoryLimit warns about a memory limit that leaves the database too little room. etcd maps the whole file.
+func CheckMemoryLimit(c *state.Cluster, report planner.Reporter) {
 	tight := func(m state.Member) bool {
 		return m.Probe.Answered && m.Pod.Memory.Limit > 0 && m.Probe.DBSizeInUse > m.Pod.Memory.Limit/2
 	}

@@ -29,40 +29,41 @@ func GrowVolumes(w *planner.Planner) {
 	if size > volumes.SpecSize(c) {
 		step.Why = "all volumes must have the same size"
 	}
-	if due := automaticGrowth(w, size); due.to > size {
+	if due := planAutomaticExpansion(w, size); due.to > size {
 		step = steps.ResizeVolumes{Size: due.to, Full: due.full, Why: due.why}
 	}
 	step.SizeInSpec = sizing.LargestInSpec(c)
 	for _, v := range volumes.InUse(c) {
 		// Kubernetes only changes the request of a bound PVC, and only lowers it while it stays above the capacity.
 		asks := v.Request < step.Size || (v.Request > step.Size && v.Capacity < step.Size)
-		if asks && v.Capacity > 0 && !leftBehind(c, v) {
+		if asks && v.Capacity > 0 && !isAbandonedByRecovery(c, v) {
 			step.PVCs = append(step.PVCs, steps.PVC{Name: v.Name, UID: v.UID, Request: v.Request})
 		}
 	}
 	if len(step.PVCs) > 0 {
 		w.Ensure(step)
 	} else {
-		recordSizeInSpec(w)
+		recordSpecSizeOnPVCs(w)
 	}
-	reportGrowth(w)
+	reportVolumeExpansions(w)
 	reportMissingResizer(w)
-	reportShrinking(w)
+	reportOversizedVolumes(w)
 }
 
-// leftBehind reports whether a recovery is replacing the volume's cluster, so that its size no longer matters.
-func leftBehind(c *state.Cluster, v state.Volume) bool {
+// isAbandonedByRecovery reports whether a recovery is replacing the volume's cluster, so that its size no longer
+// matters.
+func isAbandonedByRecovery(c *state.Cluster, v state.Volume) bool {
 	return c.ActiveReseed().Kind() == state.KindQuorumLoss && v.Token != c.ActiveReseed().To
 }
 
-// automaticGrowth returns the expansion that the volumes need now, and that storage.maxSize allows. There is none while
-// volumes are still being expanded. Growth that is needed but not allowed is reported.
-func automaticGrowth(w *planner.Planner, size int64) growth {
+// planAutomaticExpansion returns the expansion that the volumes need now, and that storage.maxSize allows. There is
+// none while volumes are still being expanded. Growth that is needed but not allowed is reported.
+func planAutomaticExpansion(w *planner.Planner, size int64) volumeExpansion {
 	c := w.Cluster
 	if sizing.VolumesGrowing(c) {
-		return growth{}
+		return volumeExpansion{}
 	}
-	due := dueGrowth(c, size)
+	due := neededExpansion(c, size)
 	switch {
 	case due.why == "":
 	case volumes.MaxSize(c) == 0 && due.full:
@@ -75,11 +76,11 @@ func automaticGrowth(w *planner.Planner, size int64) growth {
 	default:
 		return due
 	}
-	return growth{}
+	return volumeExpansion{}
 }
 
-// reportGrowth reports the expansions in progress, and what Kubernetes says about them.
-func reportGrowth(w *planner.Planner) {
+// reportVolumeExpansions reports the expansions in progress, and what Kubernetes says about them.
+func reportVolumeExpansions(w *planner.Planner) {
 	c := w.Cluster
 	var waiting, retried, failed, inUse []string
 	behind := false
@@ -100,13 +101,13 @@ func reportGrowth(w *planner.Planner) {
 			waiting = append(waiting, one)
 		case g.InUse:
 			inUse = append(inUse, v.Name)
-		case g.Infeasible, growthOverdue(c), sizing.QuotaReached(c): // no grace while etcd rejects writes
+		case g.Infeasible, isExpansionOverdue(c), sizing.QuotaReached(c): // no grace while etcd rejects writes
 			failed = append(failed, one)
 		default:
 			waiting, retried = append(waiting, one), append(retried, one)
 		}
 	}
-	reportFailedGrowth(w, retried, failed, inUse)
+	reportFailedExpansions(w, retried, failed, inUse)
 	message := "these volumes are waiting for Kubernetes to expand them: " + state.Abbreviate(waiting)
 	switch {
 	case len(waiting) == 0:
@@ -117,8 +118,8 @@ func reportGrowth(w *planner.Planner) {
 	}
 }
 
-// reportFailedGrowth says what to do about volumes that the provider does not expand.
-func reportFailedGrowth(w *planner.Planner, retried, failed, inUse []string) {
+// reportFailedExpansions says what to do about volumes that the provider does not expand.
+func reportFailedExpansions(w *planner.Planner, retried, failed, inUse []string) {
 	field := "storage.size"
 	if volumes.MaxSize(w.Cluster) > 0 {
 		field = "storage.maxSize" // the PVCs keep their requests up to that size
@@ -137,9 +138,9 @@ func reportFailedGrowth(w *planner.Planner, retried, failed, inUse []string) {
 	}
 }
 
-// recordSizeInSpec records storage.size on the PVCs that have recorded a smaller size or none, although they need no
-// expansion. That includes PVCs from an earlier operator release.
-func recordSizeInSpec(w *planner.Planner) {
+// recordSpecSizeOnPVCs records storage.size on the PVCs that have recorded a smaller size or none, although they need
+// no expansion. That includes PVCs from an earlier operator release.
+func recordSpecSizeOnPVCs(w *planner.Planner) {
 	for _, v := range volumes.InUse(w.Cluster) {
 		if v.SizeInSpec < volumes.SpecSize(w.Cluster) {
 			w.Ensure(steps.RecordSizeInSpec{Volume: v.Name, Size: volumes.SpecSize(w.Cluster)})
@@ -147,8 +148,8 @@ func recordSizeInSpec(w *planner.Planner) {
 	}
 }
 
-// reportShrinking says why volumes stay larger than the spec asks for.
-func reportShrinking(w *planner.Planner) {
+// reportOversizedVolumes says why volumes stay larger than the spec asks for.
+func reportOversizedVolumes(w *planner.Planner) {
 	c := w.Cluster
 	if sizing.VolumesGrowing(c) || volumes.MaxSize(c) > 0 {
 		return

@@ -24,8 +24,8 @@ func largerVolumesAdvice(c *state.Cluster) reasons.Action {
 	return advice
 }
 
-// growth is an automatic expansion of the volumes. None is due if why is empty.
-type growth struct {
+// volumeExpansion is an automatic expansion of the volumes. None is due if why is empty.
+type volumeExpansion struct {
 	to   int64
 	why  string
 	full bool
@@ -33,9 +33,9 @@ type growth struct {
 	stuck bool
 }
 
-// dueGrowth returns the expansion that the volumes need beyond size, which all of them have or are about to get.
-func dueGrowth(c *state.Cluster, size int64) growth {
-	g, limit := growth{to: size}, volumes.MaxSize(c)
+// neededExpansion returns the expansion that the volumes need beyond size, which all of them have or are about to get.
+func neededExpansion(c *state.Cluster, size int64) volumeExpansion {
+	g, limit := volumeExpansion{to: size}, volumes.MaxSize(c)
 	quota := func(size int64) int64 { return member.QuotaBackendBytes(c.Object, size) }
 	for _, m := range c.Members {
 		switch p := m.Probe; {
@@ -48,9 +48,10 @@ func dueGrowth(c *state.Cluster, size int64) growth {
 				enough := func(size int64) bool { return state.Percent(p.DBSizeInUse, quota(size)) < sizing.HighPercent }
 				g.to = max(g.to, sizing.SizeUntil(size, limit, enough))
 			}
-		case p.Answered && !hasRoomFor(c, p.DBSize, size):
+		case p.Answered && !databaseFitsVolume(c, p.DBSize, size):
 			g.why = "the database leaves too little free space on its volume"
-			g.to = max(g.to, sizing.SizeUntil(size, limit, func(size int64) bool { return hasRoomFor(c, p.DBSize, size) }))
+			fits := func(size int64) bool { return databaseFitsVolume(c, p.DBSize, size) }
+			g.to = max(g.to, sizing.SizeUntil(size, limit, fits))
 		}
 	}
 	if r := c.ActiveReseed(); r != nil && r.Outgrown() > 0 {
@@ -67,25 +68,25 @@ func expansionProgresses(c *state.Cluster) bool {
 	return sizing.VolumesGrowing(c) && !slices.ContainsFunc(volumes.InUse(c), fails)
 }
 
-// growthOverdue reports whether the status has listed a failing expansion for its whole grace period.
-func growthOverdue(c *state.Cluster) bool {
+// isExpansionOverdue reports whether the status has listed a failing expansion for its whole grace period.
+func isExpansionOverdue(c *state.Cluster) bool {
 	since := c.Remembered().ExpansionFailingSince
 	return !since.IsZero() && c.Now.Sub(since) >= reasons.GrowthRetried.GracePeriod
 }
 
-// hasRoomFor reports whether volumes of the size have room for a database file of the given size. The write-ahead log
-// gets a larger share of a small volume, but not while members that an earlier operator release started are running,
-// because an operator upgrade would then restart them.
-func hasRoomFor(c *state.Cluster, file, volumeSize int64) bool {
-	if volumeSize < member.SmallestVolume && slices.ContainsFunc(c.Members, logOutgrows(c)) {
+// databaseFitsVolume reports whether volumes of the size have room for a database file of the given size. The
+// write-ahead log gets a larger share of a small volume, but not while members that an earlier operator release started
+// are running, because an operator upgrade would then restart them.
+func databaseFitsVolume(c *state.Cluster, file, volumeSize int64) bool {
+	if volumeSize < member.SmallestVolume && slices.ContainsFunc(c.Members, walMayExceedReservedSpace(c)) {
 		return file < volumeSize/5*3
 	}
 	return file < sizing.RoomBesideLog(volumeSize)
 }
 
-// logOutgrows returns a predicate for members whose write-ahead log may exceed its reserved space until they restart,
-// because an earlier operator release started them.
-func logOutgrows(c *state.Cluster) func(state.Member) bool {
+// walMayExceedReservedSpace returns a predicate for members whose write-ahead log may exceed its reserved space until
+// they restart, because an earlier operator release started them.
+func walMayExceedReservedSpace(c *state.Cluster) func(state.Member) bool {
 	next := member.LogLimit(c.Object, sizing.SmallestVolumeSize(c))
 	return func(m state.Member) bool {
 		if m.Pod == nil || m.Pod.Terminating {

@@ -20,7 +20,7 @@ func reportFullVolumes(w *planner.Planner, grow reasons.Action) {
 			continue
 		}
 		what, do := m.Name+" stopped because its volume is full", reasons.Either(grow)
-		if mostlyOtherFiles(w.Cluster, m) {
+		if isFilledByNonDatabaseFiles(w.Cluster, m) {
 			what += fmt.Sprintf(", although the database takes less than a quarter of its %s",
 				state.FormatBytes(m.Volume.Capacity))
 			do = reasons.RemoveForeignFiles.With(m.Volume.Name, grow)
@@ -29,9 +29,9 @@ func reportFullVolumes(w *planner.Planner, grow reasons.Action) {
 	}
 }
 
-// mostlyOtherFiles reports whether the database is too small to explain the member's full volume. The member is down,
-// so the size comes from its peers.
-func mostlyOtherFiles(c *state.Cluster, m state.Member) bool {
+// isFilledByNonDatabaseFiles reports whether the database is too small to explain the member's full volume. The member
+// is down, so the size comes from its peers.
+func isFilledByNonDatabaseFiles(c *state.Cluster, m state.Member) bool {
 	largest := int64(0)
 	for _, peer := range c.Members {
 		if peer.Probe.Answered {
@@ -55,7 +55,7 @@ func reportMissingResizer(w *planner.Planner) {
 		return m.Volume != nil && !m.Volume.Terminating && awaitsResizer(*m.Volume)
 	})
 	takenUp := func(v state.Volume) bool { return v.Growing() && !awaitsResizer(v) }
-	if len(waiting) == 0 || c.Hibernated() || leftBehind(c, *waiting[0].Volume) ||
+	if len(waiting) == 0 || c.Hibernated() || isAbandonedByRecovery(c, *waiting[0].Volume) ||
 		slices.ContainsFunc(volumes.InUse(c), takenUp) {
 		return
 	}

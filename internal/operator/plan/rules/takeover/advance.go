@@ -35,7 +35,7 @@ const (
 func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 	c, t := w.Cluster, r.Takeover
 	if t.Trial == nil {
-		tryCopy(w, r)
+		runTrialCopy(w, r)
 		return
 	}
 	if why := takeovers.CancelReason(c, r); why != "" {
@@ -44,22 +44,22 @@ func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 	}
 	w.WakeAfter(sourcePoll)
 	if t.Copy == nil || !r.Seeded() {
-		copyBehindFence(w, r)
+		stopWritesAndTakeFinalCopy(w, r)
 		return
 	}
 	why := r.Words().Filled
 	// Invariant: no new member serves while an old one answers.
 	if seeding.StartsBehindLock(c) {
 		why = "the source is copied, and all of its members are stopping"
-	} else if awaitSilence(w, r) {
+	} else if waitForOldEtcdToStop(w, r) {
 		return
 	}
 	w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID()}, v1alpha1.ReasonTakingOver, why)
 }
 
-// tryCopy makes the trial copy, which only reads the old etcd, and then waits for the user's approval in
+// runTrialCopy makes the trial copy, which only reads the old etcd, and then waits for the user's approval in
 // spec.adopt.takeOver.
-func tryCopy(w *planner.Planner, r *state.Reseed) {
+func runTrialCopy(w *planner.Planner, r *state.Reseed) {
 	c, source, s := w.Cluster, takeovers.SourceOf(w.Cluster), r.SeedPod
 	switch {
 	case takeovers.TrialOutdated(c, r):
@@ -81,13 +81,13 @@ func tryCopy(w *planner.Planner, r *state.Reseed) {
 	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		seeding.RestartSeedPod(w, r, "the spec has changed")
 	default:
-		awaitConsent(w, r, r.Trial())
+		beginTakeoverIfApproved(w, r, r.Trial())
 	}
 }
 
-// awaitConsent begins the takeover once the user has approved it, and everything that can be checked without stopping
-// the old etcd's writes is in order.
-func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
+// beginTakeoverIfApproved begins the takeover once the user has approved it, and everything that can be checked without
+// stopping the old etcd's writes is in order.
+func beginTakeoverIfApproved(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	c, id := w.Cluster, metadata.FormatID(trial.ClusterID)
 	if why, do := takeovers.WhyUnfit(c, trial.SourceReport); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why,
@@ -102,12 +102,12 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 		refuseTakeover(w, reasons.TakeoverRefused, why, do)
 		return
 	}
-	if why, do := whyUnresolvable(c, r); why != "" {
+	if why, do := whyDNSNamesWouldNotResolve(c, r); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why, do)
 		return
 	}
 	if c.Source != nil {
-		w.Signals.Needs.Takeover = objectsOfSwitch(c, r)
+		w.Signals.Needs.Takeover = objectsCreatedAtCutover(c, r)
 	}
 	why, do := takeovers.NotReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
@@ -118,7 +118,7 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	case why != "":
 		refuseTakeover(w, reasons.SourceUnreachable, why, do)
 	case consent == nil:
-		askForConsent(w, trial)
+		askToApproveTakeover(w, trial)
 	case c.PeerService == nil || (c.TLS != nil && !c.TLS.Usable()):
 		w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
 			"the takeover begins once the certificates and the peer Service exist").Blocking(planner.Everything))
@@ -129,8 +129,8 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	}
 }
 
-// askForConsent reports the successful trial copy with its warnings, and asks the user to approve the takeover.
-func askForConsent(w *planner.Planner, t *state.Trial) {
+// askToApproveTakeover reports the successful trial copy with its warnings, and asks the user to approve the takeover.
+func askToApproveTakeover(w *planner.Planner, t *state.Trial) {
 	c, pause := w.Cluster, takeovers.ExpectedPause(t)
 	do := reasons.TakeOver.With(takeovers.AdoptCommand(c), t.ClusterID)
 	w.Report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
@@ -144,9 +144,9 @@ func refuseTakeover(w *planner.Planner, cause *reasons.Cause, why string, do rea
 	w.Report(cause.With(seeding.TakeoverRefusedPrefix + why).Do(do).Blocking(planner.Everything).Brief())
 }
 
-// copyBehindFence runs the Pod that stops the old etcd's writes with an alarm (the fence) and then takes the final
-// copy. It records each of those results.
-func copyBehindFence(w *planner.Planner, r *state.Reseed) {
+// stopWritesAndTakeFinalCopy runs the Pod that stops the old etcd's writes with an alarm (the fence) and then takes the
+// final copy. It records each of those results.
+func stopWritesAndTakeFinalCopy(w *planner.Planner, r *state.Reseed) {
 	c, s := w.Cluster, r.SeedPod
 	if a := takeovers.SourceOf(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
 		w.Ensure(steps.RecordFence{Record: r.Object, At: c.Now})
@@ -154,8 +154,8 @@ func copyBehindFence(w *planner.Planner, r *state.Reseed) {
 	switch {
 	case s == nil || s.Report == nil || !r.HasVolume():
 		seeding.SeedVolume(w, r)
-	// Invariant: only a copy that was taken while the source's writes were stopped becomes the cluster's data, never a
-	// trial.
+	// Invariant: only a copy that was taken while the old etcd's writes were stopped becomes the cluster's data, never the
+	// trial copy.
 	case s.Report.Source == nil || !s.Report.Source.Fenced:
 		if !s.Terminating {
 			w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
@@ -170,51 +170,53 @@ func copyBehindFence(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// awaitSilence reports whether a member of the old etcd may still serve clients, and puts what the takeover is waiting
-// for in the status.
-func awaitSilence(w *planner.Planner, r *state.Reseed) bool {
+// waitForOldEtcdToStop reports whether a member of the old etcd may still serve clients, and puts what the takeover is
+// waiting for in the status.
+func waitForOldEtcdToStop(w *planner.Planner, r *state.Reseed) bool {
 	c, source := w.Cluster, takeovers.SourceOf(w.Cluster)
 	switch silent := source.SilentSince; {
 	case silent.IsZero():
-		askToStop(w, c.PauseDeadline(r), "The takeover is canceled if it still responds at the deadline")
+		askToStopOldEtcd(w, c.PauseDeadline(r), "The takeover is canceled if it still responds at the deadline")
 	case len(source.Unproven) == 0:
 		return false // this operator has held a watch on every member, and has seen each of them end
 	case silent.After(c.PauseDeadline(r)):
-		// Invariant: an operator that missed the end of the pause does not assume that the source's writes stayed stopped.
+		// Invariant: if the operator did not see the old etcd stop within spec.adopt.maxPause, it does not assume that the
+		// old etcd's writes stayed stopped.
 		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
 		w.Report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
 			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
 			Do(reasons.StartSourceIfUnsure.With(takeovers.PatchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())))).
 			Blocking(planner.Everything).Brief())
 	case c.Now.Before(silent.Add(drainTime)):
-		awaitDrain(w)
+		reportWaitForOpenStreams(w)
 	default:
 		return false
 	}
 	return true
 }
 
-// awaitDrain reports a wait for the open client streams that the stopping old etcd may still serve. The operator has
-// restarted, so it has no stream of its own whose end it could see.
-func awaitDrain(w *planner.Planner) {
+// reportWaitForOpenStreams reports a wait for the open client streams that the stopping old etcd may still serve. The
+// operator has restarted, so it has no stream of its own whose end it could see.
+func reportWaitForOpenStreams(w *planner.Planner) {
 	w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
 		fmt.Sprintf("the source refuses connections, but may serve open ones for up to %s", drainTime)).
 		Then("The operator has restarted, and cannot watch them end").Blocking(planner.Everything))
 }
 
-// askToStop asks the user to stop the source. Its message names no member, so it does not change while they stop.
-func askToStop(w *planner.Planner, deadline time.Time, otherwise string) {
+// askToStopOldEtcd asks the user to stop the etcd that is being taken over. The message names none of its members, so
+// that it does not change while they stop.
+func askToStopOldEtcd(w *planner.Planner, deadline time.Time, otherwise string) {
 	p := reasons.StopSource.With("the source is copied, and clients cannot write until all of its members have stopped")
 	p.Deadline = deadline
 	w.Report(p.Then(otherwise).Do(reasons.StopFencedSource.With(takeovers.AdoptCommand(w.Cluster))).
 		Blocking(planner.Everything).Brief())
 }
 
-// holdFirstMember keeps the new cluster's first member from serving while the old etcd is still stopping, or has come
-// back since the switch. The member then gets no Pod, or its etcd waits for the database lock that a helper Pod (the
-// holder) keeps.
+// blockStartWhileOldEtcdRuns keeps the new cluster's first member from serving while the old etcd is still stopping, or
+// has come back since the switch. The member then gets no Pod, or its etcd waits for the database lock that a helper
+// Pod (the holder) keeps.
 // Invariant: no new member serves while an old one answers.
-func holdFirstMember(w *planner.Planner, r *state.Reseed) {
+func blockStartWhileOldEtcdRuns(w *planner.Planner, r *state.Reseed) {
 	switch c := w.Cluster; {
 	case !c.AwaitsFirstMember(r):
 		return
@@ -228,9 +230,9 @@ func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 	case seeding.StartsBehindLock(c):
 		return
 	case len(takeovers.SourceOf(c).Answering) > 0:
-		askToStop(w, time.Time{}, "It has come back after the switch: if it has an alarm, do not disarm it")
+		askToStopOldEtcd(w, time.Time{}, "It has come back after the switch: if it has an alarm, do not disarm it")
 	case len(takeovers.SourceOf(c).Unproven) > 0 && c.Now.Sub(takeovers.SourceOf(c).SilentSince) < drainTime:
-		awaitDrain(w) // it may have come back and been stopped again
+		reportWaitForOpenStreams(w) // it may have come back and been stopped again
 	default:
 		return
 	}
@@ -244,9 +246,10 @@ func undoTakeover(w *planner.Planner, r *state.Reseed) {
 	t, source := r.Takeover, takeovers.SourceOf(w.Cluster)
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	switch {
-	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
+	// Invariant: the alarm that stops the old etcd's writes is lifted only when no member can ever start from the copy,
+	// and no Pod can raise the alarm again.
 	case r.SeedPod != nil:
-		stopCopy(w, r.SeedPod)
+		deleteCopyingPod(w, r.SeedPod)
 	case source.Answer != nil && (source.Answer.Fenced || !t.Lifted):
 		intact := source.Answer.Fenced && t.Copy != nil && source.Answer.Revision >= t.Copy.Revision
 		w.Propose(unconditional, steps.LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
@@ -256,21 +259,22 @@ func undoTakeover(w *planner.Planner, r *state.Reseed) {
 			"the operator cannot reach it: %s", why, t.Canceled, cmp.Or(source.Problem, source.Err))).
 			Do(reasons.SourceStillFenced.Action).Blocking(planner.Everything).Brief())
 	default:
-		discardCopy(w, r)
+		discardCanceledTakeover(w, r)
 	}
 }
 
-// discardCopy deletes the volume and the record of a canceled takeover, once the user has removed spec.adopt.takeOver.
-func discardCopy(w *planner.Planner, r *state.Reseed) {
+// discardCanceledTakeover deletes the volume and the record of a canceled takeover, once the user has removed
+// spec.adopt.takeOver.
+func discardCanceledTakeover(w *planner.Planner, r *state.Reseed) {
 	c, t, answer := w.Cluster, r.Takeover, takeovers.SourceOf(w.Cluster).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	present := r.Volume != nil && !r.Volume.Terminating
 	switch final := r.HasVolume() && t.Copy != nil; {
-	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
+	// Invariant: the final copy is deleted only if the old etcd has proven that it still has the same data.
 	case final && (!t.Intact || answer == nil || answer.Revision < t.Copy.Revision):
-		reportKeptCopy(w, r)
-	// Invariant: the copy is deleted only once the user has removed the approval, because a stop of the source may still
-	// be under way.
+		reportFinalCopyKept(w, r)
+	// Invariant: the copy is deleted only once the user has removed the approval, because a shutdown of the old etcd may
+	// still be under way.
 	case takeovers.ConsentsTo(c, t.Trial):
 		w.Report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
 			Suggest(takeovers.ReviewAdvice(t.Trial)).Do(reasons.RetryTakeover.With(takeovers.RetryCommand(c))).
@@ -285,9 +289,9 @@ func discardCopy(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// reportKeptCopy reports that the final copy of a canceled takeover is kept, until an administrator has checked that
-// the old etcd lost no data. The alarm that stopped its writes may have been lifted by hand.
-func reportKeptCopy(w *planner.Planner, r *state.Reseed) {
+// reportFinalCopyKept reports that the final copy of a canceled takeover is kept, until an administrator has checked
+// that the old etcd lost no data. The alarm that stopped its writes may have been lifted by hand.
+func reportFinalCopyKept(w *planner.Planner, r *state.Reseed) {
 	w.Report(reasons.CopyKept.With("the takeover was canceled (" + r.Takeover.Canceled + ")").
 		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
 			r.Volume.Name + " is kept").
@@ -307,8 +311,8 @@ func ReportUnattendedFence(w *planner.Planner) {
 		"nor cancel the takeover: " + blockers[0].Text()).Do(reasons.LiftFenceManually))
 }
 
-// stopCopy deletes the Pod of a canceled takeover.
-func stopCopy(w *planner.Planner, s *state.SeedPod) {
+// deleteCopyingPod deletes the Pod of a canceled takeover.
+func deleteCopyingPod(w *planner.Planner, s *state.SeedPod) {
 	if !s.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 	}

@@ -23,52 +23,52 @@ func RollBack(w *planner.Planner) {
 	c, r := w.Cluster, w.Cluster.Takeover()
 	switch {
 	case r == nil && c.AsksRollBack() && c.Formed():
-		refuseWithoutRecord(w)
+		refuseRollBackWithoutRecord(w)
 		return
 	case !c.RollingBack():
 		return
 	case !c.StoppedForRollBack():
-		awaitReturn(w, r)
+		waitForOldEtcdToRespond(w, r)
 		return
 	}
 	defer w.End()
 	w.PDB.Remove = true
 	switch t := r.Takeover; {
-	case stopForRollBack(w):
+	case stopMembersForRollBack(w):
 	case t.Resumed:
 		seeding.DeleteHolder(w)
 		w.Report(reasons.RolledBack.With(fmt.Sprint(t.Copy.Revision)).Blocking(planner.Everything))
 	default:
-		resumeSource(w, r)
+		resumeWritesOnOldEtcd(w, r)
 	}
 }
 
-// refuseWithoutRecord refuses a rollback if the takeover's record is lost. No member is started, because that record
-// may have said that the old etcd accepts writes again.
-func refuseWithoutRecord(w *planner.Planner) {
+// refuseRollBackWithoutRecord refuses a rollback if the takeover's record is lost. No member is started, because that
+// record may have said that the old etcd accepts writes again.
+func refuseRollBackWithoutRecord(w *planner.Planner) {
 	w.Report(reasons.TakeoverRefused.With("no member is started: spec.adopt.rollBack is set, but there is no record of " +
 		"a takeover, so the source may be accepting writes").
 		Do(reasons.DecideWithoutRecord).Blocking(planner.Everything).Brief())
 	w.End()
 }
 
-// awaitReturn waits until the old etcd responds with its data, and records that. Until then, the other rules keep the
-// members running.
-func awaitReturn(w *planner.Planner, r *state.Reseed) {
+// waitForOldEtcdToRespond waits until the old etcd responds with its data, and records that. Until then, the other
+// rules keep the members running.
+func waitForOldEtcdToRespond(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
 	switch a := takeovers.SourceOf(w.Cluster).Answer; {
 	case a == nil:
-		w.Report(startSourceProblem(w.Cluster, reasons.StartSource).Blocking())
-	case sourceHasItsData(a, r):
+		w.Report(oldEtcdDownProblem(w.Cluster, reasons.StartSource).Blocking())
+	case oldEtcdStillHasItsData(a, r):
 		w.Propose(unconditional, steps.RecordReturn{Record: r.Object}, v1alpha1.ReasonRollingBack,
 			"the source responds with its data")
 	default:
-		w.Report(sourceLacksDataProblem(r, "no member is stopped, and clients may be writing to two clusters").Blocking())
+		w.Report(oldEtcdLacksDataProblem(r, "no member is stopped, and clients may be writing to two clusters").Blocking())
 	}
 }
 
-// stopForRollBack stops all members at once, and reports whether one still has a Pod. Their volumes are kept.
-func stopForRollBack(w *planner.Planner) bool {
+// stopMembersForRollBack stops all members at once, and reports whether one still has a Pod. Their volumes are kept.
+func stopMembersForRollBack(w *planner.Planner) bool {
 	c := w.Cluster
 	const why = "the cluster returns to the source"
 	var waiting []string
@@ -92,32 +92,33 @@ func stopForRollBack(w *planner.Planner) bool {
 	return len(waiting) > 0
 }
 
-// resumeSource lets the old etcd accept writes again, after it has recorded that the stopped members of the new cluster
-// never start again.
-func resumeSource(w *planner.Planner, r *state.Reseed) {
+// resumeWritesOnOldEtcd lets the old etcd accept writes again, after it has recorded that the stopped members of the
+// new cluster never start again.
+func resumeWritesOnOldEtcd(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
 	switch a := takeovers.SourceOf(w.Cluster).Answer; {
 	case a == nil:
-		w.Report(startSourceProblem(w.Cluster, reasons.SourceLost).Blocking(planner.Everything))
+		w.Report(oldEtcdDownProblem(w.Cluster, reasons.SourceLost).Blocking(planner.Everything))
 	case r.Takeover.RolledBack:
 		w.Propose(unconditional, steps.ResumeSource{Record: r.Object}, v1alpha1.ReasonRollingBack,
 			"no member of this cluster starts again")
-	case sourceHasItsData(a, r):
+	case oldEtcdStillHasItsData(a, r):
 		w.Propose(unconditional, steps.RecordRollBack{Record: r.Object}, v1alpha1.ReasonRollingBack,
 			"all members have stopped, and the source responds with its data")
 	default:
-		w.Report(sourceLacksDataProblem(r, "the members stay stopped").Blocking(planner.Everything))
+		w.Report(oldEtcdLacksDataProblem(r, "the members stay stopped").Blocking(planner.Everything))
 	}
 }
 
-// sourceHasItsData reports whether the old etcd still has the takeover's alarm (the fence), and every revision that was
-// copied.
-// Invariant: the cluster is given up only for a source that proves with the fence that it still has its data.
-func sourceHasItsData(a *state.SourceAnswer, r *state.Reseed) bool {
+// oldEtcdStillHasItsData reports whether the old etcd still has the takeover's alarm (the fence), and every revision
+// that was copied.
+// Invariant: the new cluster is given up only if the old etcd proves, by still having that alarm, that it has kept its
+// data.
+func oldEtcdStillHasItsData(a *state.SourceAnswer, r *state.Reseed) bool {
 	return a.Fenced && a.Revision >= r.Takeover.Copy.Revision
 }
 
-func startSourceProblem(c *state.Cluster, cause *reasons.Cause) reasons.Problem {
+func oldEtcdDownProblem(c *state.Cluster, cause *reasons.Cause) reasons.Problem {
 	source := takeovers.SourceOf(c)
 	return cause.With(cmp.Or(source.Problem, source.Err)).
 		Do(withCancelAdvice(c, reasons.StartSourceForRollback.With(takeovers.RollBackCommand(c)))).Brief()
@@ -131,14 +132,15 @@ func withCancelAdvice(c *state.Cluster, do reasons.Action) reasons.Action {
 	return do.And(reasons.CancelRollback.With(takeovers.CancelRollBackCommand(c)))
 }
 
-func sourceLacksDataProblem(r *state.Reseed, meanwhile string) reasons.Problem {
+func oldEtcdLacksDataProblem(r *state.Reseed, meanwhile string) reasons.Problem {
 	return reasons.TakeoverRefused.With(fmt.Sprintf("%s: the source responds without the fence or without revision %d, "+
 		"so it may have lost its data", meanwhile, r.Takeover.Copy.Revision)).
 		Do(reasons.CheckSourceAfterRollback).Brief()
 }
 
 // ReportOverdueRollBack reports a rollback that keeps clients waiting, whichever rule is in its way.
-// Invariant: no cluster accepts writes for at most spec.adopt.maxPause, or the status asks for an administrator.
+// Invariant: if neither the old etcd nor the new cluster accepts writes for longer than spec.adopt.maxPause, the status
+// asks for an administrator.
 func ReportOverdueRollBack(w *planner.Planner) {
 	c := w.Cluster
 	if !c.StoppedForRollBack() {

@@ -10,10 +10,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// objectsOfSwitch lists the objects that the operator will create once the old etcd has stopped, so that a dry run can
-// check them beforehand. The trial Pod's address stands in for a member's, because admission may judge a slice by the
-// network of its addresses, as OpenShift does.
-func objectsOfSwitch(c *state.Cluster, r *state.Reseed) *planner.TakeoverObjects {
+// objectsCreatedAtCutover lists the objects that the operator will create once the old etcd has stopped, so that a dry
+// run can check them beforehand. The trial Pod's address stands in for a member's, because admission may judge a slice
+// by the network of its addresses, as OpenShift does.
+func objectsCreatedAtCutover(c *state.Cluster, r *state.Reseed) *planner.TakeoverObjects {
 	d := &planner.TakeoverObjects{}
 	if s := r.SeedPod; s.IP != "" {
 		d.Routes = state.Routes{ClientIP: s.IP, Members: []state.Route{
@@ -40,9 +40,9 @@ func objectsOfSwitch(c *state.Cluster, r *state.Reseed) *planner.TakeoverObjects
 	return d
 }
 
-// whyUnresolvable says which names would stop resolving when the new cluster takes over, and what to do. Both are empty
-// if none would.
-func whyUnresolvable(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
+// whyDNSNamesWouldNotResolve says which names would stop resolving when the new cluster takes over, and what to do.
+// Both are empty if none would.
+func whyDNSNamesWouldNotResolve(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
 	var headless []string
 	for _, a := range c.Aliases {
 		if a.Headless {

@@ -47,7 +47,7 @@ func Advance(w *planner.Planner) {
 		planTakeoverStep(w, r)
 		w.End()
 	case r == nil:
-		holdFirstMember(w, takeover)
+		blockStartWhileOldEtcdRuns(w, takeover)
 	}
 	w.FenceAttended = w.HasEnded()
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
-// CheckFixedBugs recommends the patch release that fixes a silent bug. It is a note, because ActionRequired would fire
-// an alert and fail Argo CD's syncs after an operator upgrade, for a cluster in which nothing has changed.
-func CheckFixedBugs(c *state.Cluster, report planner.Reporter) {
+// CheckKnownEtcdBugs recommends the patch release that fixes a silent bug. It is a note, because ActionRequired would
+// fire an alert and fail Argo CD's syncs after an operator upgrade, for a cluster in which nothing has changed.
+func CheckKnownEtcdBugs(c *state.Cluster, report planner.Reporter) {
 	bugs := releases.With(releases.Warn).In(c.Version())
 	if len(bugs) == 0 {
 		return

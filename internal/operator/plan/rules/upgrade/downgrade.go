@@ -27,15 +27,16 @@ func ManageDowngrade(w *planner.Planner) {
 	if !c.Formed() || !c.Etcd.Listed {
 		return
 	}
-	forgetSnapshots(w)
-	if forceSnapshots(w) || (c.DowngradeTarget() != "" && c.SnapshotTask().Downgrading && !health.LacksFormerVoter(c)) {
+	clearRaftSnapshotRecord(w)
+	if forceRaftSnapshots(w) ||
+		(c.DowngradeTarget() != "" && c.SnapshotTask().Downgrading && !health.LacksFormerVoter(c)) {
 		return
 	}
 	switch enabled := c.DowngradeTarget(); {
 	case enabled != "" && enabled != releases.Minor(c.Version()):
 		cancelDowngrade(w, "it is no longer requested")
-	case enabled != "" && whyJoinNeeded(c) != "":
-		cancelDowngrade(w, whyJoinNeeded(c))
+	case enabled != "" && whyNewMemberIsNeeded(c) != "":
+		cancelDowngrade(w, whyNewMemberIsNeeded(c))
 	case enabled == "" && mayDowngrade(c) && !templates.RolloutHeld(c):
 		w.Propose(planner.Membership, steps.EnableDowngrade{Target: releases.Minor(c.Version())}, v1alpha1.ReasonDowngrading,
 			"the spec asks for etcd "+c.Version())
@@ -54,11 +55,11 @@ func cancelDowngrade(w *planner.Planner, why string) {
 func mayDowngrade(c *state.Cluster) bool {
 	return c.Object.Spec.Version != nil && c.Etcd.ClusterVersion != "" &&
 		releases.NextMinor(c.Version()) == c.Etcd.ClusterVersion && versions.DowngradeRefusal(c) == nil &&
-		whyJoinNeeded(c) == ""
+		whyNewMemberIsNeeded(c) == ""
 }
 
-// whyJoinNeeded says why a member must be added or is being added; empty if none is.
-func whyJoinNeeded(c *state.Cluster) string {
+// whyNewMemberIsNeeded says why a member must be added or is being added; empty if none is.
+func whyNewMemberIsNeeded(c *state.Cluster) string {
 	if l := c.Learner(); l != nil {
 		return l.Name + " is a learner"
 	}
@@ -73,9 +74,9 @@ func whyJoinNeeded(c *state.Cluster) string {
 	return ""
 }
 
-// forceSnapshots makes all members save a raft snapshot before an upgrade to a version that cannot read the log entries
-// of etcd 3.5. Enabling a downgrade is what makes etcd save one. It reports whether that is in progress.
-func forceSnapshots(w *planner.Planner) bool {
+// forceRaftSnapshots makes all members save a raft snapshot before an upgrade to a version that cannot read the log
+// entries of etcd 3.5. Enabling a downgrade is what makes etcd save one. It reports whether that is in progress.
+func forceRaftSnapshots(w *planner.Planner) bool {
 	c := w.Cluster
 	name := versions.MemberWithOldLog(c)
 	if name == "" {
@@ -84,14 +85,14 @@ func forceSnapshots(w *planner.Planner) bool {
 	below := c.DowngradeTarget()
 	switch {
 	case below == "" && c.Etcd.ClusterVersion == versions.SnapshotMinor && versions.WhyMinorMustWait(c) == "" &&
-		allAtClusterVersion(c) && whyJoinNeeded(c) == "":
+		allAtClusterVersion(c) && whyNewMemberIsNeeded(c) == "":
 		w.Propose(planner.Membership, steps.EnableDowngrade{Target: "3.5", Save: true}, v1alpha1.ReasonUpgrading, fmt.Sprintf(
 			"the log of %s may contain entries from etcd 3.5, which etcd %s cannot read", name, c.Version()))
 		return true
-	case below == "" || whyJoinNeeded(c) != "" || !versions.LogsSaved(c):
+	case below == "" || whyNewMemberIsNeeded(c) != "" || !versions.LogsSaved(c):
 		return false
-	case allConverted(c, below):
-		w.Ensure(steps.RecordSnapshots{Members: idsOf(c)})
+	case allAtStorageVersion(c, below):
+		w.Ensure(steps.RecordSnapshots{Members: memberIDs(c)})
 	}
 	w.Report(reasons.Wait(v1alpha1.ReasonUpgrading,
 		"the members are saving snapshots because etcd "+c.Version()+" cannot read what etcd 3.5 wrote to their logs"))
@@ -99,9 +100,9 @@ func forceSnapshots(w *planner.Planner) bool {
 	return true
 }
 
-// forgetSnapshots clears the record that the members have saved raft snapshots, if the spec asks for etcd 3.5 again.
-// That version writes new log entries that a later upgrade cannot read.
-func forgetSnapshots(w *planner.Planner) {
+// clearRaftSnapshotRecord clears the record that the members have saved raft snapshots, if the spec asks for etcd 3.5
+// again. That version writes new log entries that a later upgrade cannot read.
+func clearRaftSnapshotRecord(w *planner.Planner) {
 	if releases.Older(w.Cluster.Version(), versions.SnapshotMinor) && versions.LogsSaved(w.Cluster) {
 		w.Ensure(steps.RecordSnapshots{})
 	}
@@ -114,16 +115,17 @@ func allAtClusterVersion(c *state.Cluster) bool {
 	})
 }
 
-// allConverted reports whether every member reports that its data has the storage version minor. etcd saves a snapshot
-// at the end of the same apply that lowers the storage version (server/etcdserver/server.go, forceDiskSnapshot). So
-// whatever relies on the snapshot must wait until every member shows a later entry, such as the end of the downgrade.
-func allConverted(c *state.Cluster, minor string) bool {
+// allAtStorageVersion reports whether every member reports that its data has the storage version minor. etcd saves a
+// snapshot at the end of the same apply that lowers the storage version (server/etcdserver/server.go,
+// forceDiskSnapshot). So whatever relies on the snapshot must wait until every member shows a later entry, such as the
+// end of the downgrade.
+func allAtStorageVersion(c *state.Cluster, minor string) bool {
 	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return !c.Answers(m) || releases.Minor(m.Probe.StorageVersion) != minor
 	})
 }
 
-func idsOf(c *state.Cluster) []uint64 {
+func memberIDs(c *state.Cluster) []uint64 {
 	var ids []uint64
 	for _, m := range c.Members {
 		ids = append(ids, m.ID)

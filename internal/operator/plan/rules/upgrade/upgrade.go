@@ -25,16 +25,16 @@ import (
 // they run. It also records the version that they have settled on.
 func ReportVersionEdit(w *planner.Planner) {
 	c := w.Cluster
-	if settleVersion(w) && c.Object.Spec.Version == nil {
+	if recordRolledOutVersion(w) && c.Object.Spec.Version == nil {
 		w.End() // the recorded version is now the desired one, so no member is reverted
 		return
 	}
-	correctVersion(w)
+	fixVersionTooOldForData(w)
 	reportCrashingVersion(w)
 	if !c.Etcd.Listed {
 		return
 	}
-	reportOtherReleases(w)
+	reportUnexpectedEtcdVersions(w)
 	for _, m := range c.Members {
 		if m.Pod == nil {
 			continue
@@ -47,9 +47,9 @@ func ReportVersionEdit(w *planner.Planner) {
 	}
 }
 
-// reportOtherReleases reports healthy members that run a different release than their image should contain. Something
-// such as an admission webhook rewrites images, or an image is mislabeled.
-func reportOtherReleases(w *planner.Planner) {
+// reportUnexpectedEtcdVersions reports healthy members that run a different release than their image should contain.
+// Something such as an admission webhook rewrites images, or an image is mislabeled.
+func reportUnexpectedEtcdVersions(w *planner.Planner) {
 	var names []string
 	for _, m := range w.Cluster.Members {
 		if m.Health == state.Healthy && state.Release(m.Probe.Version) != state.Release(m.Pod.Version) {
@@ -82,15 +82,15 @@ func reportCrashingVersion(w *planner.Planner) {
 	}
 }
 
-// settleVersion records in the latch the version that the members have settled on. A cluster without spec.version keeps
-// that version, and no member is reverted past it. The spec may already ask for another. It reports whether there was
-// something to record.
-func settleVersion(w *planner.Planner) bool {
+// recordRolledOutVersion records in the bootstrap ConfigMap the etcd version that all members run after a rollout. A
+// cluster without spec.version keeps that version, and no member is reverted past it. The spec may already ask for
+// another. It reports whether there was something to record.
+func recordRolledOutVersion(w *planner.Planner) bool {
 	c := w.Cluster
 	if !c.Formed() || !c.Etcd.Listed || !c.AllVotersHealthy() || c.Learner() != nil {
 		return false
 	}
-	version := settledVersion(c)
+	version := rolledOutVersion(c)
 	if version == "" || version == c.Latch.Version {
 		return false
 	}
@@ -98,10 +98,10 @@ func settleVersion(w *planner.Planner) bool {
 	return true
 }
 
-// settledVersion returns the etcd version that all members run, once etcd's cluster version has followed. If they run
+// rolledOutVersion returns the etcd version that all members run, once etcd's cluster version has followed. If they run
 // several releases of a minor version that is new to the cluster, it returns the desired release, or else the newest.
 // It is empty while the members are still changing.
-func settledVersion(c *state.Cluster) string {
+func rolledOutVersion(c *state.Cluster) string {
 	newest := ""
 	for _, m := range c.Members {
 		switch {
@@ -125,9 +125,10 @@ func settledVersion(c *state.Cluster) string {
 	return newest
 }
 
-// exitedAsTooOld reports whether the Pod's etcd exited because it is older than its data. The log may still be from the
-// version that the Pod had before (server/etcdserver/version/downgrade.go, server/storage/schema/schema.go).
-func exitedAsTooOld(p state.Pod) bool {
+// exitedBecauseDataIsNewer reports whether the Pod's etcd exited because it is older than its data. The log may still
+// be from the version that the Pod had before (server/etcdserver/version/downgrade.go,
+// server/storage/schema/schema.go).
+func exitedBecauseDataIsNewer(p state.Pod) bool {
 	if p.LastExit == nil {
 		return false
 	}
@@ -141,14 +142,15 @@ func exitedAsTooOld(p state.Pod) bool {
 		strings.Contains(words, `version \"`+minor+`.0\" is not supported`)
 }
 
-// correctVersion handles a member that was reverted to an etcd version that is too old for its data, because an upgrade
-// had completed unobserved. The member's log shows that. The member gets the later version back if the spec allows it.
-func correctVersion(w *planner.Planner) {
+// fixVersionTooOldForData handles a member that was reverted to an etcd version that is too old for its data, because
+// an upgrade had completed unobserved. The member's log shows that. The member gets the later version back if the spec
+// allows it.
+func fixVersionTooOldForData(w *planner.Planner) {
 	c := w.Cluster
 	wanted := c.Version()
 	for _, m := range c.Members {
 		p := m.Pod
-		if p == nil || p.Running || !exitedAsTooOld(*p) {
+		if p == nil || p.Running || !exitedBecauseDataIsNewer(*p) {
 			continue
 		}
 		switch later := releases.NextMinor(p.Version); {
