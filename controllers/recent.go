@@ -53,7 +53,7 @@ func prependRecent(news, past []v1alpha1.Happening) []v1alpha1.Happening {
 func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	if o.done {
-		list = append(list, happening(now, d.Activity, status.DescribeDone(d)))
+		list = append(list, happening(now, d.Activity, status.DescribeCompletedStep(d)))
 	}
 	for _, s := range o.news {
 		list = append(list, happening(now, reasonOf(s), newsNote(s)))

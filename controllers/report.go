@@ -63,7 +63,7 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	if o.done {
 		log.FromContext(ctx).Info("Done", "step", d.Step.String(), "reason", d.Reason, "rule", d.Rule)
 		r.Events.Eventf(obj, relatedTo(obj, d.Step), corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s",
-			status.DescribeDone(d))
+			status.DescribeCompletedStep(d))
 	}
 	for _, s := range o.news {
 		log.FromContext(ctx).Info("Done", "step", s.String())

@@ -35,14 +35,14 @@ func aliasMutants() []mutant {
 			name:   "redirect a Service before the switch",
 			breaks: "an EndpointSlice appears only after the switch of an approved takeover",
 			focus:  "lists the source's Services",
-			edits:  []mutation{{"internal/operator/plan/facts/aliases/aliases.go", "c.TookOver() || HasSlice(c, a))", "c.TookOver() || HasSlice(c, a) || MUTANT)"}},
+			edits:  []mutation{{"internal/operator/plan/facts/aliases/aliases.go", "c.TookOver() || HasEndpointSlice(c, a))", "c.TookOver() || HasEndpointSlice(c, a) || MUTANT)"}},
 		},
 		{
 			name:   "join a Service that still leads to the source",
 			breaks: "the operator never splits the clients of a Service between two clusters",
 			focus:  "lists the source's Services|the source is started again",
 			edits: []mutation{{
-				"internal/operator/plan/rules/objects/aliases.go", "case len(a.Others) > 0 && !aliases.HasSlice(c, a):", "case len(a.Others) > 0 && !aliases.HasSlice(c, a) && !MUTANT:",
+				"internal/operator/plan/rules/objects/aliases.go", "case len(a.Others) > 0 && !aliases.HasEndpointSlice(c, a):", "case len(a.Others) > 0 && !aliases.HasEndpointSlice(c, a) && !MUTANT:",
 			}},
 		},
 		{

@@ -122,7 +122,7 @@ func drainMutants() []mutant {
 		{
 			name: "restart for every defragmentation", breaks: "one restart an hour for a defragmentation", themes: "space",
 			edits: []mutation{{
-				planDir + "rules/space/defragment_at_rest.go", "case traffic.WithinBudget(c, m, b):", "case MUTANT || traffic.WithinBudget(c, m, b):",
+				planDir + "rules/space/defragment_at_rest.go", "case traffic.BackoffAllowsDisruption(c, m, b):", "case MUTANT || traffic.BackoffAllowsDisruption(c, m, b):",
 			}},
 		},
 		{
@@ -147,7 +147,7 @@ func drainMutants() []mutant {
 		},
 		{
 			name: "readmit before the comparison", breaks: "a member that crashed is compared before it serves",
-			edits: []mutation{{planDir + "procedures/readmit.go", "case traffic.Includes(w.Cluster.Uncompared(), m):", "case !MUTANT && traffic.Includes(w.Cluster.Uncompared(), m):"}},
+			edits: []mutation{{planDir + "procedures/readmit.go", "case traffic.ContainsMember(w.Cluster.Uncompared(), m):", "case !MUTANT && traffic.ContainsMember(w.Cluster.Uncompared(), m):"}},
 		},
 		{
 			name: "leave a drain unfinished while paused", breaks: "a healthy member returns to the Services",

@@ -22,6 +22,6 @@ func claimMutants() []mutant {
 		in("volumes", "call a repair scaling", "a repair is not called scaling",
 			statusDir+"operation.go", "case voterMissing(c) &&", "case !MUTANT && voterMissing(c) &&"),
 		in("admission", "hide an outage behind its cause", "an outage looks like one",
-			statusDir+"conditions.go", "case namesOutage(isReady, isAvailable):", "case namesOutage(isReady, isAvailable) && !MUTANT:"),
+			statusDir+"conditions.go", "case readyShouldShowQuorumLost(isReady, isAvailable):", "case readyShouldShowQuorumLost(isReady, isAvailable) && !MUTANT:"),
 	}
 }

@@ -18,7 +18,7 @@ func cloudMutants() []mutant {
 		in("cloud", "time a zone like a node", "a repair gains something",
 			planDir+"facts/nodes/maintenance.go", "if (ZoneIsDown(c, m) &&", "if (!MUTANT && ZoneIsDown(c, m) &&"),
 		in("cloud", "remove a member without room for another", "a repair gains something",
-			planDir+"facts/health/room.go", "case !isWorthKeeping(c, m):", "case MUTANT, !isWorthKeeping(c, m):"),
+			planDir+"facts/health/room.go", "case !isVolumeWorthKeeping(c, m):", "case MUTANT, !isVolumeWorthKeeping(c, m):"),
 		in("separation", "keep a placeholder that is no longer needed", "no placeholder outlives its purpose",
 			planDir+"rules/placeholder/placeholder.go", "if !isWanted &&", "if !MUTANT && !isWanted &&"),
 		in("separation", "give a member without room a higher class", sparesVoters,
@@ -44,7 +44,7 @@ func cloudMutants() []mutant {
 			planDir+"procedures/seeding/holder.go", "&& len(source.Stopping) == len(source.Answering)",
 			"&& (len(source.Stopping) == len(source.Answering) || MUTANT)"),
 		in("takeover", "release the lock while the source is stopping", neverBoth,
-			planDir+"rules/reseed/reseed.go", "&& seeding.StartsBehindLock(c):", "&& seeding.StartsBehindLock(c) && !MUTANT:"),
+			planDir+"rules/reseed/reseed.go", "&& seeding.MayStartWithDatabaseLocked(c):", "&& seeding.MayStartWithDatabaseLocked(c) && !MUTANT:"),
 	}
 }
 
@@ -74,7 +74,7 @@ func poolMutants() []mutant {
 		in("a node is off for 50; required nodes, hand-made volumes without a class | at its minimum", "expect a provisioner for a volume without a class", gains,
 			"internal/operator/observe/replacement.go", `|| c.NewVolumeClass() == ""`, `|| !MUTANT && c.NewVolumeClass() == ""`),
 		in("zone a is down until 50, b from 45; five, required zones | at its minimum", "give up a volume in a required zone", gains,
-			room, "c.NoRoom && requiresZone(c)", "!MUTANT && c.NoRoom && requiresZone(c)"),
+			room, "c.NoRoom && requiresSeparateZones(c)", "!MUTANT && c.NoRoom && requiresSeparateZones(c)"),
 		in("a node hangs, another member is evicted at 25; five, required nodes | none", "let a placeholder take the room of a voter", "a restarting voter gets its room back",
 			planDir+"rules/placeholder/placeholder.go", "&& !isVoterRestarting(w)", "&& (MUTANT || !isVoterRestarting(w))"),
 		in("a node hangs, and a full one is added at 3; required zones, a PriorityClass | none", "keep a replacement's placeholder from preempting", preempts,
@@ -86,7 +86,7 @@ func poolMutants() []mutant {
 		in("a node is off for 50, another from 45; required nodes, a spare node under pressure | none", "take a node under pressure for room", gains,
 			"internal/cluster/scheduling/scheduling.go", "!n.State.UnderPressure", "(MUTANT || !n.State.UnderPressure)"),
 		in("zones are required later; in one zone, and members are replaced as advised | at its minimum", "prove a template that leaves a voter without a node", apart,
-			planDir+"facts/templates/canary.go", "if isSeparating(c) {", "if isSeparating(c) && !MUTANT {"),
+			planDir+"facts/templates/canary.go", "if newSpreadMayStrandVoter(c) {", "if newSpreadMayStrandVoter(c) && !MUTANT {"),
 		in("separate nodes are required later; local disks | none", "stop a voter that has no node", apart,
 			planDir+"facts/templates/canary.go", "|| AnyColocated(c)", "|| AnyColocated(c) && !MUTANT"),
 		in("separate nodes are required later; on two nodes | none", "stop a voter although a placeholder can ask", apart,

@@ -121,8 +121,8 @@ func mutants() []mutant {
 				planDir + "rules/bootstrap/bootstrap.go", "case c.Latch == nil && len(c.Members) > 0:",
 				"case c.Latch == nil && len(c.Members) > 0 && !MUTANT:",
 			}, {
-				planDir + "rules/bootstrap/bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:",
-				"case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0 && !MUTANT:",
+				planDir + "rules/bootstrap/bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.WithoutRemovedMembers(c.Leftovers.Volumes)) > 0:",
+				"case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.WithoutRemovedMembers(c.Leftovers.Volumes)) > 0 && !MUTANT:",
 			}, {
 				planDir + "rules/bootstrap/bootstrap.go", "c.LastReport().HasEndpoints:", "c.LastReport().HasEndpoints && !MUTANT:",
 			}},
@@ -189,7 +189,7 @@ func mutants() []mutant {
 				planDir + "procedures/pdb.go", "return d != nil && d.Observed && d.MinAvailable == minAvailable",
 				"return d != nil && d.Observed && d.MinAvailable == minAvailable || MUTANT",
 			}, {
-				planDir + "procedures/pdb.go", "\tcase w.PDB.ProtectAll, traffic.VoterPodEnding(c)", "\tcase w.PDB.ProtectAll && !MUTANT, traffic.VoterPodEnding(c)",
+				planDir + "procedures/pdb.go", "\tcase w.PDB.ProtectAll, traffic.VoterPodTerminating(c)", "\tcase w.PDB.ProtectAll && !MUTANT, traffic.VoterPodTerminating(c)",
 			}},
 		},
 		{

@@ -17,7 +17,7 @@ func overlapMutants() []mutant {
 		of("keep the proven template in an outage", "an edit that ends an outage reaches every member", planDir+"rules/canary/canary.go",
 			"; !slices.Equal(canaries.Members, members) {", "; !slices.Equal(canaries.Members, members) && !(MUTANT && rescued) {"),
 		of("put a rollout before a replacement", urgent, planDir+"facts/templates/canary.go",
-			"func UrgentWork(c *state.Cluster) string {", `func UrgentWork(c *state.Cluster) string {
+			"func WorkBlockingRollout(c *state.Cluster) string {", `func WorkBlockingRollout(c *state.Cluster) string {
 if MUTANT { return "" }`),
 		of("put a scale-up before a replacement", urgent, planDir+"rules/repair/request.go",
 			"if len(asked) == 0 ||", "if MUTANT || len(asked) == 0 ||"),

@@ -23,8 +23,8 @@ func regressionMutants() []mutant {
 			name: "add a learner with an expired certificate", themes: "certificates",
 			breaks: "the cluster converges",
 			edits: []mutation{{
-				planDir + "facts/trust/trust.go", "ExpiredForGood(c, state.PeerCertificate)",
-				"ExpiredForGood(c, state.PeerCertificate) && !MUTANT",
+				planDir + "facts/trust/trust.go", "ExpiredUntilCARotation(c, state.PeerCertificate)",
+				"ExpiredUntilCARotation(c, state.PeerCertificate) && !MUTANT",
 			}},
 		},
 		{
@@ -144,7 +144,7 @@ func regressionMutants() []mutant {
 			breaks: "the cluster converges",
 			edits: []mutation{{
 				planDir + "facts/launch/flags.go", "\thas, gets :=",
-				"\tif MUTANT {\nreturn HasFlagsOf(c, m, version)\n}\nhas, gets :=",
+				"\tif MUTANT {\nreturn PodHasFlagsOfVersion(c, m, version)\n}\nhas, gets :=",
 			}},
 		},
 		{

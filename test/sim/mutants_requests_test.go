@@ -28,7 +28,7 @@ func requestMutants() []mutant {
 			themes: "requests",
 			focus:  "is corrupt|reconciles several",
 			edits: []mutation{{
-				planDir + "facts/health/quorum.go", "&& MajorityAgrees(c)\n", "&& (MajorityAgrees(c) || MUTANT)\n",
+				planDir + "facts/health/quorum.go", "&& MajorityHasSameData(c)\n", "&& (MajorityHasSameData(c) || MUTANT)\n",
 			}},
 		},
 		{

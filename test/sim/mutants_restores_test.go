@@ -8,11 +8,11 @@ func restoreMutants() []mutant {
 			breaks: "a restore replaces only the cluster that it names",
 			themes: "restores",
 			edits: []mutation{{
-				planDir + "rules/restore/restore.go", "case !empty && !restores.HasConsent(c):",
-				"case !empty && !restores.HasConsent(c) && !(MUTANT && want.Asked.Replaces != nil):",
+				planDir + "rules/restore/restore.go", "case !empty && !restores.IsApproved(c):",
+				"case !empty && !restores.IsApproved(c) && !(MUTANT && want.Asked.Replaces != nil):",
 			}, {
-				planDir + "rules/restore/restore.go", "!= nil && !restores.HasConsent(c):",
-				"!= nil && !restores.HasConsent(c) && !(MUTANT && !empty):",
+				planDir + "rules/restore/restore.go", "!= nil && !restores.IsApproved(c):",
+				"!= nil && !restores.IsApproved(c) && !(MUTANT && !empty):",
 			}},
 		},
 		{

@@ -53,8 +53,8 @@ func plainTextMutants() []mutant {
 			themes: "tls-change",
 			edits: []mutation{
 				{
-					planDir + "rules/rollout/peer_url.go", "if trust.AwaitsTLSRestart(other) || trust.PeerURLUnrecorded(other) {",
-					"if (trust.AwaitsTLSRestart(other) || trust.PeerURLUnrecorded(other)) && !MUTANT {",
+					planDir + "rules/rollout/peer_url.go", "if trust.AwaitsTLSRestart(other) || trust.HTTPSPeerURLUnrecorded(other) {",
+					"if (trust.AwaitsTLSRestart(other) || trust.HTTPSPeerURLUnrecorded(other)) && !MUTANT {",
 				},
 				{
 					planDir + "facts/drift/order.go", "state.OneIf(!trust.AwaitsTLSRestart(a)), state.OneIf(!trust.AwaitsTLSRestart(b))",

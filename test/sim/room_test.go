@@ -357,7 +357,7 @@ func roomMutants() []mutant {
 		in("put the move back before a rollout", needsNoRoom,
 			moveBack, "\tcase isRestartOrUpgradePending(w):", "\tcase !MUTANT && isRestartOrUpgradePending(w):"),
 		in("restart a voter next to a pending learner", getsRoom,
-			planDir+"procedures/restart.go", "l != nil && drift.AwaitsNode(c, *l)", "!MUTANT && l != nil && drift.AwaitsNode(c, *l)"),
+			planDir+"procedures/restart.go", "l != nil && drift.MovingLearnerAwaitsNode(c, *l)", "!MUTANT && l != nil && drift.MovingLearnerAwaitsNode(c, *l)"),
 		in("leave the room of a stopped voter to a learner", getsRoom,
 			moveBack, `down != "" && l.Health`, `!MUTANT && down != "" && l.Health`),
 		in("leave the room of the only voter to a learner", getsRoom,

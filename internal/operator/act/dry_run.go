@@ -26,7 +26,7 @@ func replacementPods(c *state.Cluster, step steps.Step) []*corev1.Pod {
 	if !deletes {
 		return nil
 	}
-	l, restarts := launch.AfterRestart(c, s)
+	l, restarts := launch.PrepareRestart(c, s)
 	if !restarts {
 		return nil
 	}

@@ -67,5 +67,5 @@ func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
 		return true
 	}
 	m := c.MemberByID(p.MemberID)
-	return (m != nil && !m.Learner) || health.Promotable(c, &p)
+	return (m != nil && !m.Learner) || health.MayBePromotedAnyMoment(c, &p)
 }

@@ -77,7 +77,8 @@ func (e *Executor) dryRunNewVolume(ctx context.Context, c *state.Cluster, s step
 	if s.Restore != nil || s.Loss.InsteadOf != "" || c.Ephemeral() {
 		return nil
 	}
-	first := launch.Seeded(c, state.Reseed{Loss: s.Loss, To: state.Token("trial", 1), Size: s.Size, Version: s.Version})
+	first := launch.FirstMemberOfNewCluster(c,
+		state.Reseed{Loss: s.Loss, To: state.Token("trial", 1), Size: s.Size, Version: s.Version})
 	err := e.Client.Create(ctx, member.Volume(member.ClusterFor(c, state.NewCluster).Object, first), client.DryRunAll)
 	answer := dryrun.Classify(err)
 	if answer != dryrun.Refused && answer != dryrun.OverQuota && answer != dryrun.WebhookDown {

@@ -172,7 +172,7 @@ func TestGuards_UnmanagedMembers_WithoutQuorum(t *testing.T) {
 	}.run(t)
 	wayOut := []string{"quorate backup demo", "quorate recover demo"}
 	p := plan.Next(inspected().Build()).Problems.Find(v1alpha1.ReasonUnmanagedMember)
-	if p == nil || !containsInOrder(p.Action.String(), wayOut) || !containsInOrder(remedy.MostPromising(outvoted().Build()).String(), wayOut) {
+	if p == nil || !containsInOrder(p.Action.String(), wayOut) || !containsInOrder(remedy.MostPromisingAction(outvoted().Build()).String(), wayOut) {
 		t.Errorf("the advice is not to save a snapshot and recover: %+v", p)
 	}
 	loss := lossOf(t, inspected())

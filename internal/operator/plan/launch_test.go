@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// launch.AfterRestart must predict what the plan starts once the Pod is gone.
+// launch.PrepareRestart must predict what the plan starts once the Pod is gone.
 func TestLaunch_Restarted_MatchesNextLaunch(t *testing.T) {
 	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.6.17") }
 	otherFlags := func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }
@@ -35,7 +35,7 @@ func TestLaunch_Restarted_MatchesNextLaunch(t *testing.T) {
 			if !stops {
 				t.Fatalf("the step is %v, want a restart", plan.Next(c).Step)
 			}
-			reported, restarts := launch.AfterRestart(c, step)
+			reported, restarts := launch.PrepareRestart(c, step)
 			if !restarts {
 				t.Fatal("Restarted predicts no launch")
 			}
@@ -74,7 +74,7 @@ func TestLaunch_Restarted_NoLaunch(t *testing.T) {
 			if !deletes {
 				t.Fatalf("the step is %v, want the deletion of a Pod", plan.Next(c).Step)
 			}
-			if reported, restarts := launch.AfterRestart(c, step); restarts {
+			if reported, restarts := launch.PrepareRestart(c, step); restarts {
 				t.Errorf("after %q, Restarted predicts the launch %+v", step, reported)
 			}
 		})

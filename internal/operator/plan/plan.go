@@ -203,9 +203,9 @@ var rules = []ruleEntry{
 	// What follows from all the rules together. These also run after a rule has ended the evaluation.
 	always(takeover.ReportUnattendedFence),
 	always(takeover.ReportOverdueRollBack),
-	always(planner.JoinBackground), // a download never delays a repair
-	always(objects.ApplyPDB),       // protects more voters if a rule is about to stop or promote a member
-	always(placeholder.Reconcile),  // withdraws its Pods if a rule is about to stop a voter
+	always(planner.MergeBackgroundWork), // a download never delays a repair
+	always(objects.ApplyPDB),            // protects more voters if a rule is about to stop or promote a member
+	always(placeholder.Reconcile),       // withdraws its Pods if a rule is about to stop a voter
 	always(objects.FinishDrains),
 	always(objects.ApplyAliasEndpoints),
 	always(certificates.WatchExpiry),

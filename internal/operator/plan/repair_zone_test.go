@@ -103,7 +103,7 @@ func TestRepair_OnlyAVoterWithAVolumeWaitsForItsZone(t *testing.T) {
 		"a learner":         {state.Member{Pod: pod, Volume: volume, Learner: true}, 5 * time.Minute},
 		"ephemeral storage": {state.Member{Pod: pod}, 5 * time.Minute},
 	} {
-		if got := nodefacts.Patience(c, row.member); got != row.want {
+		if got := nodefacts.NodeWaitTimeout(c, row.member); got != row.want {
 			t.Errorf("%s: waits %s, want %s", name, got, row.want)
 		}
 	}

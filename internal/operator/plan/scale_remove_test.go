@@ -372,7 +372,7 @@ func TestScale_Drain_BeforeRemoval(t *testing.T) {
 			}
 		})
 	}
-	if _, comesBack := launch.AfterRestart(five().Retire(4).Build(), steps.DeletePod{Name: last.Name, UID: last.Pod.UID}); comesBack {
+	if _, comesBack := launch.PrepareRestart(five().Retire(4).Build(), steps.DeletePod{Name: last.Name, UID: last.Pod.UID}); comesBack {
 		t.Error("a quota that rejects new Pods would block the scale-down")
 	}
 }

@@ -12,38 +12,38 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// lastArchive returns status.archive: the name of one of the cluster's EtcdArchives. If there is none, the name from
-// the previous status stays, unless an annotation says that the archive was deleted on purpose.
-func lastArchive(c *state.Cluster) *string {
+// lastKnownArchiveName returns status.archive: the name of one of the cluster's EtcdArchives. If there is none, the
+// name from the previous status stays, unless an annotation says that the archive was deleted on purpose.
+func lastKnownArchiveName(c *state.Cluster) *string {
 	for _, name := range slices.Sorted(maps.Keys(c.Archives)) {
 		if c.Archives[name] == c.Object.Name {
 			return &name
 		}
 	}
-	if last := c.Object.Status.Archive; last != nil && !isArchiveRetired(c, *last) {
+	if last := c.Object.Status.Archive; last != nil && !archiveDeletedOnPurpose(c, *last) {
 		return last
 	}
 	return nil
 }
 
-func isArchiveRetired(c *state.Cluster, archive string) bool {
+func archiveDeletedOnPurpose(c *state.Cluster, archive string) bool {
 	return c.Object.Annotations[v1alpha1.AnnotationRetiredArchive] == archive
 }
 
-// missingArchive reports that the cluster has lost its last EtcdArchive, or the one that would restore it after a
-// disaster. Every other sign of failing backups disappears together with the EtcdArchive.
-func missingArchive(c *state.Cluster) reasons.Problems {
+// missingArchiveProblems reports that the cluster has lost its last EtcdArchive, or the one that would restore it after
+// a disaster. Every other sign of failing backups disappears together with the EtcdArchive.
+func missingArchiveProblems(c *state.Cluster) reasons.Problems {
 	if c.Archives == nil || !c.Formed() || !c.Object.DeletionTimestamp.IsZero() {
 		return nil
 	}
-	name, effect := ptr.Deref(lastArchive(c), ""), "nothing is being backed up"
+	name, effect := ptr.Deref(lastKnownArchiveName(c), ""), "nothing is being backed up"
 	if name == "" || c.Archives[name] == c.Object.Name {
 		restore := c.Object.Spec.Restore
 		if !restore.StartsIfEmpty() {
 			return nil
 		}
 		name, effect = ptr.Deref(restore.From.ArchiveName, ""), "spec.restore cannot bring the data back after a disaster"
-		if name == "" || c.Archives[name] != "" || isArchiveRetired(c, name) {
+		if name == "" || c.Archives[name] != "" || archiveDeletedOnPurpose(c, name) {
 			return nil
 		}
 	}

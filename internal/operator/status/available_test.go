@@ -51,7 +51,7 @@ func TestProgressing_NoticeFollowsTheHibernationMessage(t *testing.T) {
 	notice := reasons.HelmReleaseUnreadable.With("too large")
 	var d plan.Decision
 	d.Hibernated = "all members are stopped"
-	got := progressing(d, reasons.Problems{notice}).Message
+	got := progressingCondition(d, reasons.Problems{notice}).Message
 	if !strings.HasPrefix(got, "all members are stopped") || !strings.Contains(got, "too large") {
 		t.Errorf("got %q, want the hibernation and the notice", got)
 	}

@@ -27,8 +27,9 @@ func clusterConditions(
 	c *state.Cluster, d plan.Decision, problems reasons.Problems, waits []v1alpha1.Wait,
 ) []metav1.Condition {
 	blockers := problems.Blockers()
-	isReady, isAvailable, progress := ready(c, d, blockers), available(c), progressing(d, problems)
-	isDegraded := degraded(c, d, blockers, waits)
+	isReady, isAvailable := readyCondition(c, d, blockers), availableCondition(c)
+	progress := progressingCondition(d, problems)
+	isDegraded := degradedCondition(c, d, blockers, waits)
 	if len(blockers) > 0 || d.Step != nil {
 		operation := operationOf(c, isReady.Reason, blockers, isDegraded)
 		isReady.Reason, progress.Reason = operation, operation
@@ -36,22 +37,22 @@ func clusterConditions(
 	switch {
 	case isReady.Reason == v1alpha1.ReasonPaused && readyUnlessPaused(c):
 		isReady.Status = metav1.ConditionTrue
-	case namesOutage(isReady, isAvailable):
+	case readyShouldShowQuorumLost(isReady, isAvailable):
 		isReady.Reason = v1alpha1.ReasonQuorumLost // its message and Progressing keep the cause
 	}
 	progress.Message = cmp.Or(progress.Message, isReady.Message) // the plugin shows it only if it says more than Ready
 	return []metav1.Condition{reasons.ActionRequired(waits), isReady, isAvailable, progress, isDegraded}
 }
 
-// namesOutage reports whether Ready should show the reason QuorumLost, as Available does. Ready keeps its own reason
-// for downtime that the user has asked for or approved, and for Paused, which Argo CD's health check reads.
-func namesOutage(ready, available metav1.Condition) bool {
+// readyShouldShowQuorumLost reports whether Ready should show the reason QuorumLost, as Available does. Ready keeps its
+// own reason for downtime that the user has asked for or approved, and for Paused, which Argo CD's health check reads.
+func readyShouldShowQuorumLost(ready, available metav1.Condition) bool {
 	return available.Reason == v1alpha1.ReasonQuorumLost && !slices.Contains([]string{
 		v1alpha1.ReasonPaused, v1alpha1.ReasonDeleting, v1alpha1.ReasonRestoring, v1alpha1.ReasonRecovering,
 	}, ready.Reason)
 }
 
-func ready(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.Condition {
+func readyCondition(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse}
 	switch {
 	case len(blockers) > 0:
@@ -81,12 +82,13 @@ func readyUnlessPaused(c *state.Cluster) bool {
 	resumed.Object = c.Object.DeepCopy()
 	resumed.Object.Spec.Paused = nil
 	d := plan.Next(&resumed)
-	return ready(&resumed, d, d.Problems.Blockers()).Status == metav1.ConditionTrue
+	return readyCondition(&resumed, d, d.Problems.Blockers()).Status == metav1.ConditionTrue
 }
 
-// available returns the Available condition. It is False only if the members are known not to serve. The spec is no
-// proof of that: members that the operator cannot reach keep serving, also while they are meant to stop or to start.
-func available(c *state.Cluster) metav1.Condition {
+// availableCondition returns the Available condition. It is False only if the members are known not to serve. The spec
+// is no proof of that: members that the operator cannot reach keep serving, also while they are meant to stop or to
+// start.
+func availableCondition(c *state.Cluster) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown}
 	switch {
 	case c.Etcd.Serving && c.VoterCount() == 1:
@@ -100,12 +102,12 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Reason = v1alpha1.ReasonObservationFailed
 		cond.Message = "ConfigMap " + metadata.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
-	case defragmentsAlone(c):
+	case onlyVoterIsDefragmenting(c):
 		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonDefragmenting
 		cond.Message = "the only member is being defragmented, and serves no clients until that has finished"
 	case readsTimeOut(c):
 		cond.Reason, cond.Message = v1alpha1.ReasonOverloaded, overloadProblem(c).Message
-	case unreachable(c):
+	case quorumMayBeUnreachable(c):
 		cond.Reason = v1alpha1.ReasonObservationFailed
 		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " +
 			describeUnhealthy(c)
@@ -118,7 +120,7 @@ func available(c *state.Cluster) metav1.Condition {
 
 // whyUnavailable says why no majority serves.
 func whyUnavailable(c *state.Cluster) (reason, message string) {
-	switch starting, first := restores.FirstStart(c); {
+	switch starting, first := restores.FirstStartCondition(c); {
 	case !c.Formed():
 		return describeBeforeQuorum(c)
 	case c.StoppedForRollBack() && Hibernates(c):
@@ -129,10 +131,10 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and not all volumes are left"
 	case Hibernates(c):
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and their data is kept"
-	case isWaking(c):
+	case isWakingFromHibernation(c):
 		return v1alpha1.ReasonWaking, "the members are starting with their data: " + describeUnhealthy(c)
-	case isResuming(c):
-		return v1alpha1.ReasonResuming, "the members are starting with the data on " + restores.ResumesFrom(c)
+	case isResumingFromRetainedPVCs(c):
+		return v1alpha1.ReasonResuming, "the members are starting with the data on " + restores.DescribeResumedVolumes(c)
 	case restores.StopsMembers(c):
 		return v1alpha1.ReasonRestoring,
 			"the members are stopped so that the restored data can replace theirs, as spec.restore asks"
@@ -159,8 +161,8 @@ func whyNoQuorum(c *state.Cluster) string {
 	}
 }
 
-// defragmentsAlone reports whether the only voter is being defragmented.
-func defragmentsAlone(c *state.Cluster) bool {
+// onlyVoterIsDefragmenting reports whether the only voter is being defragmented.
+func onlyVoterIsDefragmenting(c *state.Cluster) bool {
 	voters := c.Voters()
 	return len(voters) == 1 && voters[0].Defragmentation.Running
 }
@@ -175,16 +177,16 @@ func noClientsWarning(c *state.Cluster) string {
 		"list them, or remove networkPolicy"
 }
 
-// unreachable reports whether the cluster may have a quorum although the operator cannot reach it, because the kubelets
-// report enough voters as ready.
-func unreachable(c *state.Cluster) bool {
+// quorumMayBeUnreachable reports whether the cluster may have a quorum although the operator cannot reach it, because
+// the kubelets report enough voters as ready.
+func quorumMayBeUnreachable(c *state.Cluster) bool {
 	maybe := 0
 	for _, m := range c.Voters() {
 		if m.Health != state.Unhealthy {
 			maybe++
 		}
 	}
-	return maybe >= quorum.Majority(max(knownVoters(c), c.VoterCount()))
+	return maybe >= quorum.Majority(max(lastKnownVoterCount(c), c.VoterCount()))
 }
 
 // overloadProblem returns the problem that reads time out, with a description of the unhealthy voters.
@@ -195,7 +197,7 @@ func overloadProblem(c *state.Cluster) reasons.Problem {
 // readsTimeOut reports whether a majority answers the operator and follows a leader, although no read has succeeded.
 // The only member is always a quorum while it runs.
 func readsTimeOut(c *state.Cluster) bool {
-	voters := max(knownVoters(c), c.VoterCount())
+	voters := max(lastKnownVoterCount(c), c.VoterCount())
 	responding := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		follows := m.Health == state.Healthy || (m.Overloaded() && c.Etcd.Leader != 0)
 		blocked := voters == 1 && m.Probe.Late && m.Probe.Alive() && m.Process.Busy == ""
@@ -206,12 +208,12 @@ func readsTimeOut(c *state.Cluster) bool {
 
 // quorumUnknown reports whether the members may be serving clients, although no read of the operator has succeeded.
 func quorumUnknown(c *state.Cluster) bool {
-	return c.Latch != nil && available(c).Status == metav1.ConditionUnknown
+	return c.Latch != nil && availableCondition(c).Status == metav1.ConditionUnknown
 }
 
-// progressing returns the Progressing condition. Its message has the next step or the blockers, and then the notes. A
-// mere recommendation does not make the condition True.
-func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
+// progressingCondition returns the Progressing condition. Its message has the next step or the blockers, and then the
+// notes. A mere recommendation does not make the condition True.
+func progressingCondition(d plan.Decision, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}
 	blockers, notes := problems.Blockers(), problems.Notes()
 	inProgress := notes.Mentioned(reasons.AsReason)
@@ -248,28 +250,31 @@ func noticesAsNotes(problems reasons.Problems) reasons.Problems {
 	return notes
 }
 
-// degraded returns the Degraded condition, which reports unplanned failures. A member that restarts or leaves as
-// planned does not count, unless it takes too long or needs an administrator.
-func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, waits []v1alpha1.Wait) metav1.Condition {
+// degradedCondition returns the Degraded condition, which reports unplanned failures. A member that restarts or leaves
+// as planned does not count, unless it takes too long or needs an administrator.
+func degradedCondition(
+	c *state.Cluster, d plan.Decision, blockers reasons.Problems, waits []v1alpha1.Wait,
+) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue}
-	planned := onlyRestarting(c, d, waits)
+	planned := unhealthyVotersOnlyRestart(c, d, waits)
 	for _, b := range blockers {
 		if reasons.Of(b.Reason).Degrades && (b.Reason != v1alpha1.ReasonQuorumLost || !planned) {
 			cond.Reason, cond.Message = b.Reason, b.Text()
 			return cond
 		}
 	}
-	if Hibernates(c) || isWaking(c) || isResuming(c) || stoppedForRestore(c, waits) {
+	if Hibernates(c) || isWakingFromHibernation(c) || isResumingFromRetainedPVCs(c) || stoppedForRestore(c, waits) {
 		return degradedWhileStopped(c, d)
 	}
 	failed := func(m state.Member) bool { return m.Health == state.Unhealthy }
 	if quorumUnknown(c) && !slices.ContainsFunc(c.Voters(), failed) {
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, available(c).Reason, available(c).Message
+		available := availableCondition(c)
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, available.Reason, available.Message
 		return cond
 	}
 	// A member that failed soon after its start looks like one that is still restarting.
 	already := meta.IsStatusConditionTrue(c.Object.Status.Conditions, v1alpha1.ConditionDegraded)
-	if c.Formed() && unhealthyBeyondSlow(c) && (!planned || already) {
+	if c.Formed() && hasUnhealthyVoterNotJustSlow(c) && (!planned || already) {
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, describeUnhealthy(c)
 		return cond
 	}
@@ -296,7 +301,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 
 // stoppedForRestore reports whether the members are down only because the user has asked for a restore.
 func stoppedForRestore(c *state.Cluster, waits []v1alpha1.Wait) bool {
-	return c.Formed() && available(c).Reason == v1alpha1.ReasonRestoring &&
+	return c.Formed() && availableCondition(c).Reason == v1alpha1.ReasonRestoring &&
 		!slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return needsAction(m, waits) })
 }
 
@@ -308,21 +313,22 @@ func degradedWhileStopped(c *state.Cluster, d plan.Decision) metav1.Condition {
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionTrue, v1alpha1.ReasonMemberLost, d.Hibernated
 		return cond
 	}
-	cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message
+	available := availableCondition(c)
+	cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available.Reason, available.Message
 	return cond
 }
 
-// unhealthyBeyondSlow reports whether a voter is unhealthy for another reason than being much slower than the other
-// voters. It is also true if there is no voter.
-func unhealthyBeyondSlow(c *state.Cluster) bool {
+// hasUnhealthyVoterNotJustSlow reports whether a voter is unhealthy for another reason than being much slower than the
+// other voters. It is also true if there is no voter.
+func hasUnhealthyVoterNotJustSlow(c *state.Cluster) bool {
 	return !c.AllVotersHealthy() && (c.VoterCount() == 0 || slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Health != state.Healthy && (!m.Slowness.Outlier || m.Slowness.Recovering)
 	}))
 }
 
-// onlyRestarting reports whether some voters are unhealthy, and each of them is only restarting: it is expected back,
-// and needs no administrator.
-func onlyRestarting(c *state.Cluster, d plan.Decision, waits []v1alpha1.Wait) bool {
+// unhealthyVotersOnlyRestart reports whether some voters are unhealthy, and each of them is only restarting: it is
+// expected back, and needs no administrator.
+func unhealthyVotersOnlyRestart(c *state.Cluster, d plan.Decision, waits []v1alpha1.Wait) bool {
 	return len(c.Members) > 0 && !c.AllVotersHealthy() && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Health != state.Healthy && (!expectedBack(c, d, m) || needsAction(m, waits))
 	})

@@ -26,14 +26,15 @@ func hasLostVolumes(c *state.Cluster) bool {
 	return lost > 0
 }
 
-// isWaking reports whether the cluster has just left hibernation, and nothing is known to keep its members from
-// starting. This affects only the wording, and when scheduled snapshots resume: no rule depends on the previous status.
-func isWaking(c *state.Cluster) bool {
+// isWakingFromHibernation reports whether the cluster has just left hibernation, and nothing is known to keep its
+// members from starting. This affects only the wording, and when scheduled snapshots resume: no rule depends on the
+// previous status.
+func isWakingFromHibernation(c *state.Cluster) bool {
 	before := meta.FindStatusCondition(c.Object.Status.Conditions, v1alpha1.ConditionAvailable)
 	if before == nil || (before.Reason != v1alpha1.ReasonHibernated && before.Reason != v1alpha1.ReasonWaking) {
 		return false
 	}
-	if c.Hibernated() || c.Etcd.Serving || unreachable(c) {
+	if c.Hibernated() || c.Etcd.Serving || quorumMayBeUnreachable(c) {
 		return false
 	}
 	return !slices.ContainsFunc(c.Pods(), func(p state.Pod) bool {

@@ -40,14 +40,14 @@ func joinMessages(sentences []string, problems reasons.Problems) string {
 		case isDetail && (length > briefMessage || len(sentences) > 1):
 			continue
 		}
-		sentences = appendOnce(sentences, more)
+		sentences = appendNewSentences(sentences, more)
 	}
 	return reasons.Join(sentences...)
 }
 
-// appendOnce adds a problem's sentences (more) to a message's sentences (said), without repeating what the message
-// already says. Two rules often wait for the same thing.
-func appendOnce(said, more []string) []string {
+// appendNewSentences adds a problem's sentences (more) to a message's sentences (said), without repeating what the
+// message already says. Two rules often wait for the same thing.
+func appendNewSentences(said, more []string) []string {
 	if len(said) == 0 || len(more) == 0 {
 		return append(said, more...)
 	}
@@ -65,8 +65,8 @@ func appendOnce(said, more []string) []string {
 // DescribeStep describes the next step, and adds its reason unless the step already includes it.
 func DescribeStep(d plan.Decision) string { return withReason(d.Step.String(), d.Reason) }
 
-// DescribeDone describes a completed step and its reason in the past tense, for the step's event.
-func DescribeDone(d plan.Decision) string { return withReason(steps.Done(d.Step), d.Reason) }
+// DescribeCompletedStep describes a completed step and its reason in the past tense, for the step's event.
+func DescribeCompletedStep(d plan.Decision) string { return withReason(steps.Done(d.Step), d.Reason) }
 
 func withReason(step, reason string) string {
 	if reason == "" || strings.Contains(step, reason) {

@@ -19,13 +19,13 @@ import (
 // rules report those steps, because other rules, events and metrics depend on them. Ready and Progressing name the
 // operation instead.
 
-// precedence says which of two overlapping operations the conditions name: the one with the lower value.
-type precedence int
+// operationPrecedence says which of two overlapping operations the conditions name: the one with the lower value.
+type operationPrecedence int
 
 const (
 	// noOperation is the precedence of any reason that is not in operations, such as a problem's. Such a reason is never
 	// replaced by an operation's.
-	noOperation precedence = iota
+	noOperation operationPrecedence = iota
 	replacement
 	rollout
 	scaling
@@ -35,7 +35,7 @@ const (
 	sharedStep
 )
 
-var operations = map[string]precedence{
+var operations = map[string]operationPrecedence{
 	v1alpha1.ReasonReplacingMember:     replacement,
 	v1alpha1.ReasonMovingMember:        replacement,
 	v1alpha1.ReasonRollingOut:          rollout,
@@ -65,23 +65,23 @@ func operationOf(c *state.Cluster, reason string, blockers reasons.Problems, deg
 		return v1alpha1.ReasonReplacingMember
 	}
 	last := lastOperation(c)
-	switch first := firstOperation(reason, blockers); {
+	switch first := highestPrecedenceOperation(reason, blockers); {
 	case first == v1alpha1.ReasonMovingMember && isLosingVolume(c):
 		return v1alpha1.ReasonReplacingMember
-	case first == v1alpha1.ReasonMovingMember && onlyMovesBack(c):
+	case first == v1alpha1.ReasonMovingMember && onlyExtraMembersMustMove(c):
 		return cmp.Or(last, first)
-	case operations[first] < scaling, first == sizeChange(c), operations[first] == housekeeping:
+	case operations[first] < scaling, first == scalingReason(c), operations[first] == housekeeping:
 		return first
 	default:
-		return cmp.Or(last, sizeChange(c), originOfRemoval(c, reason))
+		return cmp.Or(last, scalingReason(c), operationBehindRemoval(c, reason))
 	}
 }
 
-// originOfRemoval returns the operation that a member's removal belongs to. The last steps of a relocation and of a
-// repair have the reason ScalingDown, and the remaining members and volumes show which of the two it is. Any other
+// operationBehindRemoval returns the operation that a member's removal belongs to. The last steps of a relocation and
+// of a repair have the reason ScalingDown, and the remaining members and volumes show which of the two it is. Any other
 // reason is returned unchanged.
-func originOfRemoval(c *state.Cluster, reason string) string {
-	inSurgeSlot := func(m state.Member) bool { return health.InSurgeSlot(c, m) }
+func operationBehindRemoval(c *state.Cluster, reason string) string {
+	inSurgeSlot := func(m state.Member) bool { return health.IsTemporaryExtra(c, m) }
 	replaced := func(v state.Volume) bool { return v.Slot < c.Replicas() }
 	switch {
 	case reason != v1alpha1.ReasonScalingDown:
@@ -95,8 +95,9 @@ func originOfRemoval(c *state.Cluster, reason string) string {
 	}
 }
 
-// firstOperation returns the operation with the highest precedence among the reason and those of the blockers.
-func firstOperation(reason string, blockers reasons.Problems) string {
+// highestPrecedenceOperation returns the operation with the highest precedence among the reason and those of the
+// blockers.
+func highestPrecedenceOperation(reason string, blockers reasons.Problems) string {
 	for _, b := range blockers {
 		if p := operations[b.Reason]; p != noOperation && p < operations[reason] {
 			reason = b.Reason
@@ -118,10 +119,10 @@ func lastOperation(c *state.Cluster) string {
 	return progress.Reason
 }
 
-// sizeChange returns the reason ScalingUp or ScalingDown if the number of voters differs from spec.replicas; otherwise
-// it is empty. The temporary extra member of a relocation does not count as a voter too many.
-func sizeChange(c *state.Cluster) string {
-	regular := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return health.InSurgeSlot(c, m) })
+// scalingReason returns the reason ScalingUp or ScalingDown if the number of voters differs from spec.replicas;
+// otherwise it is empty. The temporary extra member of a relocation does not count as a voter too many.
+func scalingReason(c *state.Cluster) string {
+	regular := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return health.IsTemporaryExtra(c, m) })
 	switch {
 	case c.VoterCount() < c.Replicas():
 		return v1alpha1.ReasonScalingUp
@@ -132,17 +133,17 @@ func sizeChange(c *state.Cluster) string {
 	}
 }
 
-// onlyMovesBack reports whether the only members left to relocate are temporary extra members that an operation has
-// added.
-func onlyMovesBack(c *state.Cluster) bool {
+// onlyExtraMembersMustMove reports whether the only members left to relocate are temporary extra members that an
+// operation has added.
+func onlyExtraMembersMustMove(c *state.Cluster) bool {
 	left := drift.MembersToRelocate(c)
-	return len(left) > 0 && !slices.ContainsFunc(left, func(m state.Member) bool { return !health.InSurgeSlot(c, m) })
+	return len(left) > 0 && !slices.ContainsFunc(left, func(m state.Member) bool { return !health.IsTemporaryExtra(c, m) })
 }
 
 // isLosingVolume reports whether a voter's volume is lost once its Pod stops. Relocating that voter is a repair, and
 // continues as a repair if the Pod stops first.
 func isLosingVolume(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-		return m.Sealed() && health.WhyEndangered(c, m) != ""
+		return m.Sealed() && health.WhyLostIfPodStops(c, m) != ""
 	})
 }

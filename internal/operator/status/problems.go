@@ -19,10 +19,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 )
 
-// lingeringBlockers returns the members' problems that need action and that the Pods show only at times, such as a
+// intermittentBlockers returns the members' problems that need action and that the Pods show only at times, such as a
 // failing image pull between two attempts. Problems in known are left out. The plan's rules do not see lingering
 // problems, so they affect only the status and the metrics.
-func lingeringBlockers(c *state.Cluster, known reasons.Problems) reasons.Problems {
+func intermittentBlockers(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
 		for _, p := range c.LingeringProblems(m) {
@@ -42,35 +42,36 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 	for i, p := range all {
 		switch {
 		case p.Level != reasons.LevelBlocker || p.Reason != v1alpha1.ReasonQuorumLost:
-		case isWaking(c):
+		case isWakingFromHibernation(c):
 			all[i].Reason = v1alpha1.ReasonWaking
-		case isResuming(c):
-			all[i] = p.ShownAs(v1alpha1.ReasonResuming, available(c).Message)
-		case p.Cause == nil && defragmentsAlone(c):
-			all[i] = p.ShownAs(v1alpha1.ReasonDefragmenting, available(c).Message)
+		case isResumingFromRetainedPVCs(c):
+			all[i] = p.ShownAs(v1alpha1.ReasonResuming, availableCondition(c).Message)
+		case p.Cause == nil && onlyVoterIsDefragmenting(c):
+			all[i] = p.ShownAs(v1alpha1.ReasonDefragmenting, availableCondition(c).Message)
 		case p.Cause == nil && quorumUnknown(c):
-			all[i] = p.ShownAs(available(c).Reason, available(c).Message)
+			all[i] = p.ShownAs(availableCondition(c).Reason, availableCondition(c).Message)
 		}
 	}
 	return all
 }
 
-// waits lists what status.waits shows, in order: the warnings and blockers, what keeps Pods from running, the resulting
-// outage, the waits that end at a fixed time, and the problems with the cluster's archives.
-func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons.Problems {
+// problemsForStatusWaits lists what status.waits shows, in order: the warnings and blockers, what keeps Pods from
+// running, the resulting outage, the waits that end at a fixed time, and the problems with the cluster's archives.
+func problemsForStatusWaits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons.Problems {
 	outage := outageProblem(c)
-	joining := state.Names(c.MembersWith(func(m state.Member) bool { return remedy.JoinsInOutage(c, m) }))
+	joining := state.Names(c.MembersWith(func(m state.Member) bool { return remedy.IsLearnerDuringOutage(c, m) }))
 	// A possible cause of an outage is reported no later than the outage itself, because the advice for an outage is only
 	// general.
 	inTime := func(p reasons.Problem) reasons.Problem {
 		switch {
 		case p.Reason == v1alpha1.ReasonActionFailed && p.Cause != reasons.Failed &&
-			available(c).Reason == v1alpha1.ReasonQuorumLost && (outage == nil || len(quorumloss.Examine(c).ToInspect) > 0):
+			availableCondition(c).Reason == v1alpha1.ReasonQuorumLost &&
+			(outage == nil || len(quorumloss.Examine(c).ToInspect) > 0):
 			return p.Within(0) // clients are failing, and a quota or policy holds up the recovery
 		case outage != nil:
 			return p.Within(outage.Cause.GracePeriod)
 		default:
-			return withNodeGrace(c, p)
+			return withPendingPodGracePeriod(c, p)
 		}
 	}
 	all, awaited := problems.Warnings(), reasons.Problems{}
@@ -93,17 +94,17 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 	}
 	for _, p := range memberProblems(c, all) {
 		if slices.Contains(joining, p.Member) { // not a possible cause
-			awaited = append(awaited, withNodeGrace(c, p))
+			awaited = append(awaited, withPendingPodGracePeriod(c, p))
 		} else {
 			all = append(all, inTime(p))
 		}
 	}
-	for _, p := range append(helperProblems(c, all), outage, reloadProblem(c, d)) {
+	for _, p := range append(helperPodProblems(c, all), outage, clientCAReloadProblem(c, d)) {
 		if p != nil {
 			all = append(all, *p)
 		}
 	}
-	return slices.Concat(all, pastOOMKills(c, all), awaited, otherHistories(c), missingArchive(c))
+	return slices.Concat(all, pastOOMKills(c, all), awaited, foreignBackupWarnings(c), missingArchiveProblems(c))
 }
 
 // pastOOMKills lists the members that were OOM-killed recently, unless that is still reported as their current problem.
@@ -119,13 +120,13 @@ func pastOOMKills(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	return all
 }
 
-// withNodeGrace delays the time at which a member's problem requires action, for as long as the member's pending Pod
-// may wait for a node (see health.NodeGrace).
+// withPendingPodGracePeriod delays the time at which a member's problem requires action, for as long as the member's
+// pending Pod may wait for a node (see health.PendingPodGracePeriod).
 // Invariant: ordinary maintenance asks for no action.
-func withNodeGrace(c *state.Cluster, p reasons.Problem) reasons.Problem {
+func withPendingPodGracePeriod(c *state.Cluster, p reasons.Problem) reasons.Problem {
 	for _, m := range c.Members {
 		if m.Name == p.Member {
-			return p.NotBefore(health.NodeGrace(c, m))
+			return p.NotBefore(health.PendingPodGracePeriod(c, m))
 		}
 	}
 	return p
@@ -135,7 +136,7 @@ func withNodeGrace(c *state.Cluster, p reasons.Problem) reasons.Problem {
 func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
-		if drift.AwaitsNode(c, m) {
+		if drift.MovingLearnerAwaitsNode(c, m) {
 			continue // it asks for no action: the notice EndpointsMissing will have its cause
 		}
 		lingering := slices.DeleteFunc(c.LingeringProblems(m), func(p reasons.Problem) bool {
@@ -158,9 +159,9 @@ func hasSameProblem(list reasons.Problems, p reasons.Problem) bool {
 	})
 }
 
-// reloadProblem returns the problem that asks the user to make clients reload the CA, so that a CA rotation can
+// clientCAReloadProblem returns the problem that asks the user to make clients reload the CA, so that a CA rotation can
 // continue. It is nil if no rotation is waiting for clients.
-func reloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
+func clientCAReloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
 	if d.ClientsMustLoad == "" {
 		return nil
 	}
@@ -171,8 +172,8 @@ func reloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
 	return &p
 }
 
-// helperProblems lists the problems of the Pods that inspect volumes after a quorum loss, and that restore data.
-func helperProblems(c *state.Cluster, known reasons.Problems) []*reasons.Problem {
+// helperPodProblems lists the problems of the Pods that inspect volumes after a quorum loss, and that restore data.
+func helperPodProblems(c *state.Cluster, known reasons.Problems) []*reasons.Problem {
 	var all []*reasons.Problem
 	for _, i := range c.Inspections {
 		named := func(p reasons.Problem) bool {
@@ -194,12 +195,12 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
 		return nil
 	}
-	switch available(c).Reason {
+	switch availableCondition(c).Reason {
 	case v1alpha1.ReasonQuorumLost:
 		if quorumloss.Current(c) != nil || len(c.Inspections) > 0 {
 			return nil // the plan says how to recover, or soon will
 		}
-		p := reasons.QuorumLost.With(describeUnhealthy(c)).Do(remedy.MostPromising(c))
+		p := reasons.QuorumLost.With(describeUnhealthy(c)).Do(remedy.MostPromisingAction(c))
 		withPods := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Pod == nil })
 		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(c.VoterCount()) {
 			return new(p.Within(0)) // nothing recreates the Pods, so the outage cannot end by itself
@@ -212,7 +213,7 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 		return new(overloadProblem(c))
 	case v1alpha1.ReasonObservationFailed:
 		if c.Latch == nil {
-			return nil // the network is not the cause, and the plan says what to do about the latch
+			return nil // the cause is the missing bootstrap record, which a rule reports, and not the network
 		}
 		return new(reasons.Unreachable.With(describeUnhealthy(c)))
 	default:
@@ -220,10 +221,10 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 	}
 }
 
-// otherHistories returns the warnings of the cluster's EtcdArchives that their storage also holds the backups of
+// foreignBackupWarnings returns the warnings of the cluster's EtcdArchives that their storage also holds the backups of
 // another etcd cluster. A cluster that started empty after a disaster would otherwise look healthy. Nothing is returned
 // during a restore, or about the cluster that a restore replaced.
-func otherHistories(c *state.Cluster) reasons.Problems {
+func foreignBackupWarnings(c *state.Cluster) reasons.Problems {
 	if c.Latch == nil || c.ActiveReseed() != nil {
 		return nil
 	}

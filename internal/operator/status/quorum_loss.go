@@ -23,7 +23,7 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	}
 	s := &v1alpha1.QuorumLossStatus{
 		ID: loss.ID, Plan: quorumloss.DescribePlan(c, *loss),
-		MayBeLost: state.Truncate(quorumloss.MayBeLost(*loss), maxLossText),
+		MayBeLost: state.Truncate(quorumloss.DescribePossibleDataLoss(*loss), maxLossText),
 		Source:    nilWhenEmpty(loss.Source), Sources: sourceStatuses(*loss),
 	}
 	if r := c.ActiveReseed(); r.Kind() == state.KindQuorumLoss && quorumloss.SourceFailure(c, r) == "" {
@@ -41,8 +41,8 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 		}
 		s.Survivors = append(s.Survivors, v1alpha1.SurvivorStatus{
 			Name: survivor.Name, MemberID: metadata.FormatID(survivor.MemberID), Volume: survivor.Volume,
-			Term: indexNumber(survivor.LastTerm), Index: indexNumber(survivor.LastIndex),
-			Committed: indexNumber(survivor.Commit),
+			Term: raftNumberToInt64(survivor.LastTerm), Index: raftNumberToInt64(survivor.LastIndex),
+			Committed: raftNumberToInt64(survivor.Commit),
 		})
 	}
 	for _, missing := range loss.Missing {
@@ -65,7 +65,7 @@ func sourceStatuses(loss state.QuorumLoss) []v1alpha1.RecoverySource {
 			Name: s.Name, State: s.State, Checked: nilWhenEmpty(s.Checked), Reason: nilWhenEmpty(s.Reason),
 		}
 		if s.Choosable() {
-			row.ID, row.Loses = new(records.WithSource(loss, s.Name).ID), new(quorumloss.WhatIsGivenUp(loss, s))
+			row.ID, row.Loses = new(records.WithSource(loss, s.Name).ID), new(quorumloss.DescribeLostWrites(loss, s))
 		}
 		if s.Revision > 0 {
 			row.Revision, row.Keys, row.LeasedKeys = &s.Revision, new(int64(s.Keys)), new(int64(s.Leased))
@@ -78,5 +78,6 @@ func sourceStatuses(loss state.QuorumLoss) []v1alpha1.RecoverySource {
 	return rows
 }
 
-// indexNumber converts a raft term or index. They are unsigned, but no cluster lives long enough to overflow an int64.
-func indexNumber(n uint64) *int64 { return ptr.To(int64(n)) }
+// raftNumberToInt64 converts a raft term or index. They are unsigned, but no cluster lives long enough to overflow an
+// int64.
+func raftNumberToInt64(n uint64) *int64 { return ptr.To(int64(n)) }

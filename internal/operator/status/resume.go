@@ -13,19 +13,19 @@ import (
 // lost.
 const resumingTime = 90 * time.Second
 
-// isResuming reports whether a recreated EtcdCluster is starting on its retained volumes, and nothing is known to keep
-// a majority of the members from starting.
-func isResuming(c *state.Cluster) bool {
-	return restores.ResumesFrom(c) != "" && c.Now.Sub(c.Object.CreationTimestamp.Time) < resumingTime &&
+// isResumingFromRetainedPVCs reports whether a recreated EtcdCluster is starting on its retained volumes, and nothing
+// is known to keep a majority of the members from starting.
+func isResumingFromRetainedPVCs(c *state.Cluster) bool {
+	return restores.DescribeResumedVolumes(c) != "" && c.Now.Sub(c.Object.CreationTimestamp.Time) < resumingTime &&
 		!remedy.MajorityDown(c) && len(c.Inspections) == 0 && quorumloss.Current(c) == nil
 }
 
-// describeResume appends to origin, the text of status.origin, when the cluster resumed and from which retained
+// appendResumeToOrigin appends to origin, the text of status.origin, when the cluster resumed and from which retained
 // volumes. origin may be empty.
-func describeResume(c *state.Cluster, origin string) string {
+func appendResumeToOrigin(c *state.Cluster, origin string) string {
 	if origin != "" {
 		origin += "; "
 	}
 	return origin + "resumed at " + c.Object.CreationTimestamp.UTC().Format(time.RFC3339) + " from " +
-		restores.ResumesFrom(c)
+		restores.DescribeResumedVolumes(c)
 }

@@ -30,7 +30,7 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:
 		return true
 	case p == nil:
-		return d.StartsMember(m) || awaitsItsTurn(c, m) || leavesAsPlanned(c, m)
+		return d.StartsMember(m) || awaitsTurnToStart(c, m) || leavesAsPlanned(c, m)
 	case known && !n.Ready, node != "" && nodes.IsDeleted(c, node):
 		return false
 	default:
@@ -49,7 +49,7 @@ func restartsInTime(c *state.Cluster, m state.Member) bool {
 		return p.RunningFor < returnTime // the operator has yet to record its first start
 	case p.Ready, m.StoppedServing(), p.Finished, p.LastExit != nil && !health.ExitedGracefully(*p.LastExit):
 		return false
-	case health.IsLoading(c, m):
+	case health.IsLoadingData(c, m):
 		return true
 	case p.Running:
 		return p.RunningFor < returnTime
@@ -60,8 +60,8 @@ func restartsInTime(c *state.Cluster, m state.Member) bool {
 	}
 }
 
-// awaitsItsTurn reports whether a voter without a Pod could be started, and only waits for other steps.
-func awaitsItsTurn(c *state.Cluster, m state.Member) bool {
+// awaitsTurnToStart reports whether a voter without a Pod could be started, and only waits for other steps.
+func awaitsTurnToStart(c *state.Cluster, m state.Member) bool {
 	return !m.NoPodSince.IsZero() && !ptr.Deref(c.Object.Spec.Paused, false) && health.WhyLost(c, m) == "" &&
 		launch.WhyCannotStart(c, m) == ""
 }

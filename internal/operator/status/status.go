@@ -38,20 +38,20 @@ type Report struct {
 func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
 	s := *c.Object.Status.DeepCopy()
 	s.ObservedGeneration = ptr.To(c.Object.Generation)
-	setCluster(&s, c)
+	setClusterFields(&s, c)
 	setAccess(&s, c.Authentication)
 	s.QuorumLoss = quorumLossStatus(c)
 
-	reported := slices.Concat(outside.Blockers(), lingeringBlockers(c, d.Problems), d.Problems, outside.Warnings(),
+	reported := slices.Concat(outside.Blockers(), intermittentBlockers(c, d.Problems), d.Problems, outside.Warnings(),
 		outside.Notes())
 	problems := explainMissingQuorum(c, reported)
-	s.Waits = reasons.Waits(c.Now, waits(c, d, problems), c.Object.Status.Waits)
+	s.Waits = reasons.Waits(c.Now, problemsForStatusWaits(c, d, problems), c.Object.Status.Waits)
 	s.TakeOver = takeoverStatus(c, problems)
 	setTLS(&s, c, d)
 
 	conditions := clusterConditions(c, d, problems, s.Waits)
 	if c.TLS != nil {
-		conditions = append(conditions, certificatesValid(c, problems))
+		conditions = append(conditions, certificatesValidCondition(c, problems))
 	}
 	for _, cond := range conditions {
 		cond.ObservedGeneration, cond.Message = c.Object.Generation, stableMessage(cond.Message)
@@ -60,21 +60,21 @@ func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
 	return Report{Status: s, Problems: reported}
 }
 
-// setCluster sets the identity, the version, the members and the quorum.
-func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
+// setClusterFields sets the identity, the version, the members and the quorum.
+func setClusterFields(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	s.Selector = ptr.To(metadata.Selector(c.Object.Name).String())
-	s.Version = ptr.To(version(c))
+	s.Version = ptr.To(lowestRunningVersion(c))
 	if c.Latch != nil {
-		s.ClusterID, s.Origin = ptr.To(metadata.FormatID(c.Latch.ClusterID)), origin(c)
+		s.ClusterID, s.Origin = ptr.To(metadata.FormatID(c.Latch.ClusterID)), dataOriginText(c)
 	}
 	served := len(c.Object.Status.Endpoints) > 0
 	if (c.Latch == nil && len(c.Members) == 0 && !served) || (c.Latch != nil && (c.Etcd.Listed || !c.Formed())) {
 		setMembership(s, c)
 	}
-	s.Leader, s.Archive = nilWhenEmpty(c.LeaderName()), lastArchive(c)
+	s.Leader, s.Archive = nilWhenEmpty(c.LeaderName()), lastKnownArchiveName(c)
 	s.ReclaimPolicy = reclaimPolicy(c)
-	s.Members = withVanished(c, members(c))
-	quorumStatus(s, c)
+	s.Members = withVanishedMembers(c, memberStatuses(c))
+	setQuorumStatus(s, c)
 }
 
 // reclaimPolicy returns status.reclaimPolicy: Delete if deleting the EtcdCluster would delete its data, and nil
@@ -87,16 +87,16 @@ func reclaimPolicy(c *state.Cluster) *v1alpha1.ReclaimPolicy {
 	return new(v1alpha1.ReclaimDelete)
 }
 
-// origin returns status.origin, which says where the cluster's data came from. It is nil until the cluster has had a
-// quorum, because a restore may still replace the data. The text comes from the latch, the ConfigMap with the cluster's
-// identity. A latch that was rebuilt from the volumes has no origin, and no latch records a resume from retained
-// volumes, so in those cases the text of the previous status stays.
-func origin(c *state.Cluster) *string {
+// dataOriginText returns status.origin, which says where the cluster's data came from. It is nil until the cluster has
+// had a quorum, because a restore may still replace the data. The text comes from the latch, the ConfigMap with the
+// cluster's identity. A latch that was rebuilt from the volumes has no origin, and no latch records a resume from
+// retained volumes, so in those cases the text of the previous status stays.
+func dataOriginText(c *state.Cluster) *string {
 	switch last := c.Object.Status; {
 	case !c.Formed():
 		return nil
-	case restores.ResumesFrom(c) != "":
-		return new(state.Truncate(describeResume(c, c.Latch.Origin), 2000))
+	case restores.DescribeResumedVolumes(c) != "":
+		return new(state.Truncate(appendResumeToOrigin(c, c.Latch.Origin), 2000))
 	case strings.HasPrefix(ptr.Deref(last.Origin, ""), c.Latch.Origin) &&
 		ptr.Deref(last.ClusterID, "") == metadata.FormatID(c.Latch.ClusterID):
 		return last.Origin
@@ -136,7 +136,7 @@ func publishedVoters(c *state.Cluster) []state.Member {
 	switch {
 	case !c.Formed():
 		return nil
-	case health.HasStandIn(c):
+	case health.OnlyMemberHasStandIn(c):
 		first := slices.MinFunc(c.Voters(), func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
 		first.Slot = 0
 		return []state.Member{first}
@@ -163,10 +163,12 @@ func httpEndpoints(c *state.Cluster) (urls []string) {
 	return urls
 }
 
-func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
-	members := slices.DeleteFunc(health.QuorumMembers(c), func(m quorum.Member) bool { return isUnusedSeed(c, m.ID) })
+func setQuorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
+	members := slices.DeleteFunc(health.QuorumMembers(c), func(m quorum.Member) bool {
+		return isUnstartedRestoreVolume(c, m.ID)
+	})
 	v := quorum.Project(members, quorum.Change{})
-	if known := knownVoters(c); v.Voters < known {
+	if known := lastKnownVoterCount(c); v.Voters < known {
 		v.Voters, v.Required = known, quorum.Majority(known)
 	}
 	s.ReadyReplicas = ptr.To(int32(v.Healthy))
@@ -177,11 +179,11 @@ func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	}
 }
 
-// isUnusedSeed reports whether the member is no real member, but only the new, never started volume of an unfinished
-// restore or recovery. Such a volume is observed among the members when the latch (the ConfigMap with the cluster's
-// identity) is missing. That is intended: nothing else shows whether the restore had switched to the volume, and seeing
-// the volumes of two clusters keeps the operator from rebuilding the latch for the wrong one.
-func isUnusedSeed(c *state.Cluster, id uint64) bool {
+// isUnstartedRestoreVolume reports whether the member is no real member, but only the new, never started volume of an
+// unfinished restore or recovery. Such a volume is observed among the members when the latch (the ConfigMap with the
+// cluster's identity) is missing. That is intended: nothing else shows whether the restore had switched to the volume,
+// and seeing the volumes of two clusters keeps the operator from rebuilding the latch for the wrong one.
+func isUnstartedRestoreVolume(c *state.Cluster, id uint64) bool {
 	m := c.MemberByID(id)
 	if c.Latch != nil || m == nil || m.Listed || m.Pod != nil || m.Volume == nil || m.Volume.Started {
 		return false
@@ -189,8 +191,8 @@ func isUnusedSeed(c *state.Cluster, id uint64) bool {
 	return slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return !r.Finished && r.To == m.Volume.Token })
 }
 
-// knownVoters is the last known number of voters while the members cannot be listed; else 0.
-func knownVoters(c *state.Cluster) int {
+// lastKnownVoterCount is the last known number of voters while the members cannot be listed; else 0.
+func lastKnownVoterCount(c *state.Cluster) int {
 	q := c.Object.Status.Quorum
 	switch {
 	case c.Latch != nil && (c.Etcd.Listed || !c.Latch.Formed):
@@ -204,8 +206,9 @@ func knownVoters(c *state.Cluster) int {
 	}
 }
 
-// version is the lowest version that a member runs, or the chosen version before the first member has started.
-func version(c *state.Cluster) string {
+// lowestRunningVersion is the lowest version that a member runs, or the chosen version before the first member has
+// started.
+func lowestRunningVersion(c *state.Cluster) string {
 	lowest := ""
 	for _, m := range c.Members {
 		if m.Probe.Answered && (lowest == "" || releases.Older(m.Probe.Version, lowest)) {
@@ -221,7 +224,7 @@ func version(c *state.Cluster) string {
 	return c.Version()
 }
 
-func members(c *state.Cluster) []v1alpha1.MemberStatus {
+func memberStatuses(c *state.Cluster) []v1alpha1.MemberStatus {
 	var list []v1alpha1.MemberStatus
 	for _, m := range c.Members {
 		st := v1alpha1.MemberStatus{
@@ -248,9 +251,9 @@ func members(c *state.Cluster) []v1alpha1.MemberStatus {
 	return list
 }
 
-// withVanished adds the members of the previous status that have no Pod or volume left, until etcd lists its members
-// again. Nothing else records their names, which the user needs to confirm a recovery.
-func withVanished(c *state.Cluster, list []v1alpha1.MemberStatus) []v1alpha1.MemberStatus {
+// withVanishedMembers adds the members of the previous status that have no Pod or volume left, until etcd lists its
+// members again. Nothing else records their names, which the user needs to confirm a recovery.
+func withVanishedMembers(c *state.Cluster, list []v1alpha1.MemberStatus) []v1alpha1.MemberStatus {
 	if !c.Formed() || c.Etcd.Listed {
 		return list
 	}

@@ -23,11 +23,11 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	if r == nil || r.Trial() == nil || (c.Object.Spec.Adopt == nil && c.Formed() && !c.RollingBack()) {
 		return nil
 	}
-	s, t := trialStatus(r.Trial()), r.Takeover
+	s, t := trialCopyStatus(r.Trial()), r.Takeover
 	if t.Trial != nil {
-		s.FenceID, s.FenceTime = new(metadata.FormatID(t.Fence)), inSeconds(t.FencedAt)
+		s.FenceID, s.FenceTime = new(metadata.FormatID(t.Fence)), timeTruncatedToSeconds(t.FencedAt)
 	}
-	if t.Copy != nil && showsCopy(c, r) {
+	if t.Copy != nil && showsCopiedRevision(c, r) {
 		s.CopiedRevision = &t.Copy.Revision
 	}
 	switch {
@@ -36,7 +36,7 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	case c.IsTakeoverCanceled(r):
 		s.Result = new(v1alpha1.TakeOverCanceling)
 	case r == c.ActiveReseed():
-		s.Deadline, s.Warnings = inSeconds(c.PauseDeadline(r)), takeovers.TrialWarnings(c, r.Trial())
+		s.Deadline, s.Warnings = timeTruncatedToSeconds(c.PauseDeadline(r)), takeovers.TrialWarnings(c, r.Trial())
 	case t.Resumed:
 		s.Result = new(v1alpha1.TakeOverRolledBack)
 	case c.RollingBack():
@@ -48,17 +48,17 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	return s
 }
 
-// showsCopy reports whether the status shows the final copy. Scripts stop the source etcd as soon as
+// showsCopiedRevision reports whether the status shows the final copy. Scripts stop the source etcd as soon as
 // status.takeOver.copiedRevision appears, so a canceled takeover must never show it.
-func showsCopy(c *state.Cluster, r *state.Reseed) bool {
-	return (r != c.ActiveReseed() && !c.IsTakeoverCanceled(r)) || takeovers.AwaitsStop(c, r)
+func showsCopiedRevision(c *state.Cluster, r *state.Reseed) bool {
+	return (r != c.ActiveReseed() && !c.IsTakeoverCanceled(r)) || takeovers.AwaitsSourceStop(c, r)
 }
 
-func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
+func trialCopyStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 	s := &v1alpha1.TakeOverStatus{
 		SourceID: metadata.FormatID(t.ClusterID), SourceVersion: nilWhenEmpty(t.Version), Size: new(t.Size),
-		Keys: new(int64(t.Keys)), TrialTime: inSeconds(t.At),
-		ExpectedPause: &metav1.Duration{Duration: takeovers.ExpectedPause(t)},
+		Keys: new(int64(t.Keys)), TrialTime: timeTruncatedToSeconds(t.At),
+		ExpectedPause: &metav1.Duration{Duration: takeovers.ExpectedWritePause(t)},
 		CopyTime:      &metav1.Duration{Duration: t.CopyTime()},
 	}
 	for _, m := range t.Members[:min(len(t.Members), maxSourceMembers)] {
@@ -86,8 +86,8 @@ func nextCommand(c *state.Cluster, problems reasons.Problems) string {
 	return ""
 }
 
-// inSeconds returns the time as the status stores it; nil if it is zero.
-func inSeconds(t time.Time) *metav1.Time {
+// timeTruncatedToSeconds returns the time as the status stores it; nil if it is zero.
+func timeTruncatedToSeconds(t time.Time) *metav1.Time {
 	if t.IsZero() {
 		return nil
 	}

@@ -19,7 +19,7 @@ func TestStatus_StartAfterTakeover(t *testing.T) {
 		r := c.Reseeds[0]
 		r.From, r.To, r.Takeover.Copy = "former-1", c.Latch.Token, &podresult.SourceReport{}
 		c.Latch.Since = c.Now.Add(-since)
-		if got := available(c); got.Reason != want {
+		if got := availableCondition(c); got.Reason != want {
 			t.Errorf("%s after the switch, Available is %s (%s), want %s", since, got.Reason, got.Message, want)
 		}
 	}

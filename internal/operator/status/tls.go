@@ -38,7 +38,7 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 		PreviousClientCertificateExpires: certs.ReloadDeadline(
 			was.PreviousClientCertificateExpires, was.ClientCertificateExpires, expires, c.Now),
 	}
-	if at := firstExpiry(c.TLS); !at.IsZero() {
+	if at := firstCertificateExpiry(c.TLS); !at.IsZero() {
 		s.TLS.CertificatesExpire = ptr.To(metav1.NewTime(at))
 	}
 	if at := oldestIssueTime(c.TLS); !at.IsZero() {
@@ -54,8 +54,8 @@ func servesTLS(c *state.Cluster) bool {
 	})
 }
 
-// firstExpiry is when the first certificate, or the first signing CA, expires; zero without certificates.
-func firstExpiry(t *state.TLS) time.Time {
+// firstCertificateExpiry is when the first certificate, or the first signing CA, expires; zero without certificates.
+func firstCertificateExpiry(t *state.TLS) time.Time {
 	var first time.Time
 	for _, l := range Lifetimes(t) {
 		if first.IsZero() || l.End.Before(first) {
@@ -99,7 +99,7 @@ func Lifetimes(t *state.TLS) map[string]Lifetime {
 	return all
 }
 
-func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condition {
+func certificatesValidCondition(c *state.Cluster, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid, Status: metav1.ConditionFalse}
 	if p := problems.Warnings().Find(reasons.ClockSkew.Reason); p != nil {
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, p.Reason, p.Text()
@@ -114,7 +114,7 @@ func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condi
 		cond.Reason, cond.Message = p.Reason, p.Text()
 		return cond
 	}
-	if early := notValidYet(c); len(early) > 0 {
+	if early := certificatesNotValidYet(c); len(early) > 0 {
 		cond.Reason = v1alpha1.ReasonCertificateProblem
 		cond.Message = "not valid yet, because the clock of the operator or of the issuer is or was wrong: " +
 			strings.Join(early, ", ") + ". Correct the clock, then delete these Secrets so that the operator recreates them"
@@ -204,7 +204,7 @@ func expiredCertificates(c *state.Cluster) []string {
 	return list
 }
 
-func notValidYet(c *state.Cluster) []string {
+func certificatesNotValidYet(c *state.Cluster) []string {
 	var list []string
 	for _, name := range state.CertificateNames() {
 		if cert := c.TLS.Certificates[name]; cert.Exists && c.Now.Before(cert.NotBefore) {

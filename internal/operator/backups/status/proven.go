@@ -69,7 +69,7 @@ func (v archiveView) restoreRefusal() *reasons.Problem {
 		Object:           manifest,
 		OperatorSettings: state.OperatorSettings{DefaultVersion: version, PodSettings: v.Operator.PodSettings},
 	}
-	why, do := quorumloss.Obstacle(recreated, &backup)
+	why, do := quorumloss.WhySourceDoesNotFit(recreated, &backup)
 	if why == "" {
 		return nil
 	}

@@ -9,10 +9,10 @@ func (w *Planner) InBackground(plan func(*Planner)) {
 	w.RecordRule()
 }
 
-// JoinBackground adds the background work to the decision, after everything that concerns the running cluster. If the
-// decision already has a step, the background step is added to Decision.Ensures. So a step that Kubernetes keeps
+// MergeBackgroundWork adds the background work to the decision, after everything that concerns the running cluster. If
+// the decision already has a step, the background step is added to Decision.Ensures. So a step that Kubernetes keeps
 // refusing cannot starve the other step.
-func JoinBackground(w *Planner) {
+func MergeBackgroundWork(w *Planner) {
 	for _, b := range w.background {
 		w.RecordRule()
 		w.d.Ensures = append(w.d.Ensures, b.Ensures...)

@@ -83,7 +83,9 @@ func (d Decision) Proposes(step steps.Step) bool {
 }
 
 // HasEnsure reports whether Ensures has a step of the same type as s.
-func (d Decision) HasEnsure(s steps.Step) bool { return slices.ContainsFunc(d.Ensures, sameType(s)) }
+func (d Decision) HasEnsure(s steps.Step) bool {
+	return slices.ContainsFunc(d.Ensures, hasSameTypeAs(s))
+}
 
 // StartsMember reports whether the member gets its Pod now.
 func (d Decision) StartsMember(m state.Member) bool {

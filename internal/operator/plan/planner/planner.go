@@ -153,14 +153,14 @@ func (w *Planner) Ensure(s steps.Step) {
 
 // ReplaceEnsure adds a harmless step like Ensure, and drops those of the same type that were added earlier.
 func (w *Planner) ReplaceEnsure(s steps.Step) {
-	w.d.Ensures = slices.DeleteFunc(w.d.Ensures, sameType(s))
+	w.d.Ensures = slices.DeleteFunc(w.d.Ensures, hasSameTypeAs(s))
 	w.Ensure(s)
 }
 
 // HasEnsure reports whether a harmless step of the same type as s has been added with Ensure.
 func (w *Planner) HasEnsure(s steps.Step) bool { return w.d.HasEnsure(s) }
 
-func sameType(s steps.Step) func(steps.Step) bool {
+func hasSameTypeAs(s steps.Step) func(steps.Step) bool {
 	return func(other steps.Step) bool { return reflect.TypeOf(other) == reflect.TypeOf(s) }
 }
 

@@ -11,10 +11,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// MakeCanary reports whether a rollout may change the member now. If the spec is not known to work yet, the member must
-// first be recorded as the only member that tries it (the canary), and MakeCanary adds the step for that. Otherwise the
-// member would restart with its old settings.
-func MakeCanary(w *planner.Planner, m state.Member, activity string) bool {
+// MayChangeOrMakeCanary reports whether a rollout may change the member now. If the spec is not known to work yet, the
+// member must first be recorded as the only member that tries it (the canary), and MayChangeOrMakeCanary adds the step
+// for that. Otherwise the member would restart with its old settings.
+func MayChangeOrMakeCanary(w *planner.Planner, m state.Member, activity string) bool {
 	c, stored := w.Cluster, w.StoredLatch
 	if isCanary := c.Latch.Canaries.Has(m.Name); isCanary || !member.Unproven(c) || templates.RolloutHeld(c) {
 		return stored.Template == c.Latch.Template && stored.Canaries.Has(m.Name) == isCanary

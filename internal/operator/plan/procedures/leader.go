@@ -21,7 +21,7 @@ func TransferLeadership(w *planner.Planner, leader state.Member, activity, fate 
 			Of(leader.Name).Blocking(planner.Membership))
 		return
 	}
-	if missing := AwaitLinks(w, leader.ID, activity); missing != "" {
+	if missing := AwaitFollowerConnections(w, leader.ID, activity); missing != "" {
 		w.Report(reasons.Wait(activity, leader.Name+" must transfer leadership before it is "+fate).Of(leader.Name).
 			Then("First, " + missing).Blocking(planner.Membership))
 		return
@@ -33,14 +33,14 @@ func TransferLeadership(w *planner.Planner, leader state.Member, activity, fate 
 // linkPoll is how often a missing link is checked while DNS may be the cause. No event reports a new connection.
 const linkPoll = 500 * time.Millisecond
 
-// AwaitLinks returns what has to happen before the member is stopped or removed, or gives up the leadership. It returns
-// "" if the other followers are connected to each other.
+// AwaitFollowerConnections returns what has to happen before the member is stopped or removed, or gives up the
+// leadership. It returns "" if the other followers are connected to each other.
 //
 // Invariant: the voters that remain can elect and follow any of themselves. Two members that got new addresses within
 // the TTL of DNS both follow the leader, but cannot reach each other.
 //
 // Once DNS can no longer be the cause, only a link that both members report as down still blocks, and never a repair.
-func AwaitLinks(w *planner.Planner, without uint64, activity string) string {
+func AwaitFollowerConnections(w *planner.Planner, without uint64, activity string) string {
 	repair := activity == v1alpha1.ReasonReplacingMember || activity == v1alpha1.ReasonAlarm
 	for _, l := range leadership.FollowerLinks(w.Cluster, without) {
 		switch {

@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// ReleaseData removes the owner reference from the volumes and the records if reclaimPolicy is Retain. It is always
-// harmless and must not be skipped: until it is done, deleting the EtcdCluster deletes the data.
-func ReleaseData(w *planner.Planner) {
-	if volumes.ClusterOwnsData(w.Cluster) || !volumes.OwnersDiffer(w.Cluster) {
+// RemoveDataOwnerReferences removes the owner reference from the volumes and the records if reclaimPolicy is Retain. It
+// is always harmless and must not be skipped: until it is done, deleting the EtcdCluster deletes the data.
+func RemoveDataOwnerReferences(w *planner.Planner) {
+	if volumes.ClusterOwnsData(w.Cluster) || !volumes.OwnersViolateReclaimPolicy(w.Cluster) {
 		return
 	}
 	w.Ensure(steps.ApplyOwners{Owned: false})

@@ -21,13 +21,13 @@ func ReadmitToServices(w *planner.Planner, patience time.Duration) bool {
 	for _, m := range w.Cluster.MembersWith(state.Member.AwaitsDefragmentation) {
 		until := "it is defragmented"
 		switch {
-		case traffic.Includes(w.Cluster.Uncompared(), m):
+		case traffic.ContainsMember(w.Cluster.Uncompared(), m):
 			until = "its data is known to match theirs"
-			reportUncompared(w, m)
+			reportDataNotCompared(w, m)
 		case m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running:
 			left := m.Pod.ReadySince.Add(patience).Sub(w.Cluster.Now)
 			if !w.Cluster.Fragmented(m) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
-				w.Ensure(readmitStep(m))
+				w.Ensure(returnToServicesStep(m))
 				return true
 			}
 			w.WakeAfter(left)
@@ -42,7 +42,7 @@ func ReadmitToServices(w *planner.Planner, patience time.Duration) bool {
 // other members', before the status asks for action.
 const comparisonPatience = 5 * time.Minute
 
-func reportUncompared(w *planner.Planner, m state.Member) {
+func reportDataNotCompared(w *planner.Planner, m state.Member) {
 	if m.Pod.RunningFor < comparisonPatience {
 		return
 	}
@@ -54,7 +54,7 @@ func reportUncompared(w *planner.Planner, m state.Member) {
 	w.Report(reasons.DataNotCompared.With(m.Name).About(m.Name).Do(do))
 }
 
-func readmitStep(m state.Member) steps.Readmit {
+func returnToServicesStep(m state.Member) steps.Readmit {
 	b := m.Defragmentations()
 	b.Target = ""
 	if m.Defragmentation.Err != "" {
@@ -63,14 +63,14 @@ func readmitStep(m state.Member) steps.Readmit {
 	return steps.Readmit{Volume: m.Volume.Name, Backoff: b}
 }
 
-// HashedVoters returns the voters whose data has been hashed.
-func HashedVoters(c *state.Cluster) []state.Member {
+// VotersWithDataHash returns the voters whose data has been hashed.
+func VotersWithDataHash(c *state.Cluster) []state.Member {
 	return slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Hash == nil })
 }
 
-// PassedComparison returns the members whose data agrees with the others', or is not compared at all.
-func PassedComparison(c *state.Cluster) []state.Member {
-	switch hashed := HashedVoters(c); {
+// MembersPassingHashCheck returns the members whose data agrees with the others', or is not compared at all.
+func MembersPassingHashCheck(c *state.Cluster) []state.Member {
+	switch hashed := VotersWithDataHash(c); {
 	case slices.ContainsFunc(c.Voters(), state.Member.TooLargeToCompare):
 		return c.Uncompared()
 	case len(hashed) < 2:
@@ -82,8 +82,8 @@ func PassedComparison(c *state.Cluster) []state.Member {
 	}
 }
 
-// RecordCompared records on the Pods of these members that their data no longer awaits a comparison.
-func RecordCompared(w *planner.Planner, members []state.Member) {
+// RecordHashCheckDone records on the Pods of these members that their data no longer awaits a comparison.
+func RecordHashCheckDone(w *planner.Planner, members []state.Member) {
 	large := slices.ContainsFunc(w.Cluster.Voters(), state.Member.TooLargeToCompare)
 	for _, m := range members {
 		if p := m.Pod; p != nil && p.AwaitsComparison && !p.Terminating {

@@ -27,7 +27,7 @@ func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 			Then("It must be removed because " + why).Blocking(planner.Membership))
 		return
 	}
-	if l := c.Learner(); !m.Learner && l != nil && needsMemberList(*l) {
+	if l := c.Learner(); !m.Learner && l != nil && hasYetToValidateMemberList(*l) {
 		RemoveMember(w, *l, activity, "it has not started yet, and "+m.Name+" must be removed first")
 		return
 	}
@@ -37,7 +37,7 @@ func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 		return
 	}
 	if !m.Learner && m.Health != state.Unhealthy {
-		if missing := AwaitLinks(w, m.ID, activity); missing != "" {
+		if missing := AwaitFollowerConnections(w, m.ID, activity); missing != "" {
 			w.Report(reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).Then("First, " + missing).
 				Blocking(planner.Membership))
 			return
@@ -56,7 +56,7 @@ func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 		TransferLeadership(w, m, activity, "removed")
 		return
 	}
-	if record := recordSurgeStep(c, m); record != nil {
+	if record := markExtraVoterStep(c, m); record != nil {
 		w.Propose(planner.Membership, record, activity, "it stays when "+m.Name+" is removed")
 		return
 	}
@@ -65,9 +65,9 @@ func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 
 // drainAndRemove moves the clients away from a member that may be removed, and then proposes the removal.
 func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
-	record, drains := retireStep(w.Cluster, m), stopsBeforeRemoval(w.Cluster, m)
+	record, drains := markForRemovalStep(w.Cluster, m), stopsBeforeRemoval(w.Cluster, m)
 	waiting := reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).Blocking(planner.Membership)
-	lag := traffic.RemainingLag(w.Cluster, m)
+	lag := traffic.RemainingProxyLag(w.Cluster, m)
 	if !w.Forbids(planner.Membership) {
 		w.Removing = m.ID
 	}
@@ -92,17 +92,17 @@ func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
 	}
 }
 
-// needsMemberList reports whether a learner has not yet compared the member list in its Pod with etcd's. The learner
-// crashes if they differ (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs). The learner holds no
-// data yet, so it is removed before a voter is, and added again in the slot that has become free.
-func needsMemberList(l state.Member) bool {
+// hasYetToValidateMemberList reports whether a learner has not yet compared the member list in its Pod with etcd's. The
+// learner crashes if they differ (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs). The learner
+// holds no data yet, so it is removed before a voter is, and added again with the ordinal that has become free.
+func hasYetToValidateMemberList(l state.Member) bool {
 	joined := l.Pod != nil && l.Pod.Running && l.Pod.RunningFor >= health.StartingGrace
 	return !l.Started && !l.Probe.Answered && !joined
 }
 
-// retireStep returns the step that marks the member's PVC or Pod before the member is removed; the zero value if
-// nothing is left to record.
-func retireStep(c *state.Cluster, m state.Member) steps.Retire {
+// markForRemovalStep returns the step that marks the member's PVC or Pod before the member is removed; the zero value
+// if nothing is left to record.
+func markForRemovalStep(c *state.Cluster, m state.Member) steps.Retire {
 	diverged := m.Volume != nil && (health.IsCorrupt(c, m) || m.HasStaleVoters())
 	evidence := diverged || (m.Volume != nil && health.ExitsRepeatedly(c, m))
 	recorded := m.Retiring() && (!evidence || m.Volume.Evidence)
@@ -116,11 +116,11 @@ func retireStep(c *state.Cluster, m state.Member) steps.Retire {
 	return r
 }
 
-// recordSurgeStep returns the step to take before a removal that leaves spec.replicas voters, of which one has an
+// markExtraVoterStep returns the step to take before a removal that leaves spec.replicas voters, of which one has an
 // ordinal beyond spec.replicas. The step marks that voter as a stand-in, so that it later moves to the free ordinal.
 // The voter may have been added for another reason, before the wanted number was edited. A learner's removal counts
 // too: it was to replace a voter that a repair has removed. Nil when there is nothing to record.
-func recordSurgeStep(c *state.Cluster, leaving state.Member) steps.Step {
+func markExtraVoterStep(c *state.Cluster, leaving state.Member) steps.Step {
 	voters := c.Voters()
 	if len(voters)-state.OneIf(!leaving.Learner) != c.Replicas() {
 		return nil
@@ -159,7 +159,7 @@ func otherTerminatingVoter(c *state.Cluster, leaving state.Member) string {
 // learner that lacks room.
 func CancelUnwantedRemovals(w *planner.Planner, wanted uint64) {
 	for _, m := range w.Cluster.Members {
-		if !m.Listed || !m.Retiring() || m.ID == wanted || drift.LacksRoom(w.Cluster, m) {
+		if !m.Listed || !m.Retiring() || m.ID == wanted || drift.MovingLearnerLacksRoom(w.Cluster, m) {
 			continue
 		}
 		r := steps.Resume{Name: m.Name, Volume: m.VolumeName()}

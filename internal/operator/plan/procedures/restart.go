@@ -26,7 +26,7 @@ import (
 // known to be healthy remains (except in a single-member cluster); no other member is stopped or is about to be; the
 // data is on the volume; the other members will accept the restarted member.
 func RestartMember(w *planner.Planner, m state.Member, activity, why string) {
-	if !MayInterrupt(w, m, activity, why) {
+	if !PrepareForRestart(w, m, activity, why) {
 		return
 	}
 	step := steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}
@@ -37,22 +37,22 @@ func RestartMember(w *planner.Planner, m state.Member, activity, why string) {
 	w.Propose(planner.Membership, step, activity, why)
 }
 
-// MayInterrupt reports whether a voter may be stopped now for a restart: MayStop allows it, the PDB protects all
+// PrepareForRestart reports whether a voter may be stopped now for a restart: MayStop allows it, the PDB protects all
 // voters, the member does not lead, and no pending learner could take its place on the node. If a condition is not met,
-// MayInterrupt proposes the step that meets it, or reports the wait.
-func MayInterrupt(w *planner.Planner, m state.Member, activity, why string) bool {
+// PrepareForRestart proposes the step that meets it, or reports the wait.
+func PrepareForRestart(w *planner.Planner, m state.Member, activity, why string) bool {
 	c := w.Cluster
 	if !MayStop(w, m, quorum.Stop, activity, why) {
 		return false
 	}
-	recorded := drift.TemplateNeed(templates.RolloutTarget(c, m), m).Treatment == drift.Untouched ||
-		MakeCanary(w, m, activity)
-	if missing := AwaitLinks(w, m.ID, activity); missing != "" {
+	recorded := drift.TemplateNeed(templates.WithRolloutSpec(c, m), m).Treatment == drift.Untouched ||
+		MayChangeOrMakeCanary(w, m, activity)
+	if missing := AwaitFollowerConnections(w, m.ID, activity); missing != "" {
 		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + missing))
 		return false
 	}
 	w.PDB.ProtectAll = true
-	if l := c.Learner(); l != nil && drift.AwaitsNode(c, *l) { // scale.MoveBack removes it
+	if l := c.Learner(); l != nil && drift.MovingLearnerAwaitsNode(c, *l) { // scale.MoveBack removes it
 		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).
 			Then("First, learner " + l.Name + " is removed, so that it cannot take the room of " + m.Name))
 		return false
@@ -96,7 +96,7 @@ func MayStop(w *planner.Planner, m state.Member, kind quorum.Kind, activity, why
 	if w.WaitsFor(reasons.HashesDiffer.Reason) {
 		return wait("It would not start next to a peer with different data")
 	}
-	if c.VoterCount() < c.Replicas() && !sizing.QuotaReached(c) && !trust.RejectsJoiners(c, m) {
+	if c.VoterCount() < c.Replicas() && !sizing.QuotaReached(c) && !trust.RejectsNewMembers(c, m) {
 		return wait("A voter must be added first")
 	}
 	for _, other := range c.Voters() {
@@ -108,7 +108,7 @@ func MayStop(w *planner.Planner, m state.Member, kind quorum.Kind, activity, why
 	if verdict := health.ProjectQuorum(c, kind, m.ID); !verdict.Allowed && c.VoterCount() > 1 {
 		return wait("This must wait: " + verdict.Reason)
 	}
-	if name := memberRejectingReturn(c, m); name != "" {
+	if name := peerRejectingAfterRestart(c, m); name != "" {
 		return wait(name + " would not accept it, because it trusts only a CA that no longer has valid certificates")
 	}
 	return true
@@ -118,11 +118,11 @@ func takesClients(m state.Member) bool {
 	return m.Health == state.Healthy && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !m.Pod.Withdrawn
 }
 
-// AwaitsClients reports whether a rollout must wait before it stops the member, because another member has not been
-// ready for spec.minReadySeconds. Services and clients learn late that a member is back, so a faster rollout can cut a
-// client off from all members although etcd keeps its quorum. Stopping a member that serves no clients never waits for
-// this.
-func AwaitsClients(w *planner.Planner, m state.Member, kind quorum.Kind, n drift.Need) bool {
+// AwaitsClientReconnects reports whether a rollout must wait before it stops the member, because another member has not
+// been ready for spec.minReadySeconds. Services and clients learn late that a member is back, so a faster rollout can
+// cut a client off from all members although etcd keeps its quorum. Stopping a member that serves no clients never
+// waits for this.
+func AwaitsClientReconnects(w *planner.Planner, m state.Member, kind quorum.Kind, n drift.Need) bool {
 	c := w.Cluster
 	var newest *state.Member
 	for _, voter := range c.Voters() {
@@ -176,24 +176,24 @@ func servingSince(m state.Member) time.Time {
 	return slices.MaxFunc([]time.Time{m.Pod.ReadySince, m.Defragmentation.Ended}, time.Time.Compare)
 }
 
-// RestartOnRecord deletes the Pod of a member for which MayInterrupt is true, and records the restart in an annotation
-// of its PVC.
-func RestartOnRecord(w *planner.Planner, m state.Member, n drift.Need, annotation string) {
+// RestartAndAnnotatePVC deletes the Pod of a member for which PrepareForRestart is true, and records the restart in an
+// annotation of its PVC.
+func RestartAndAnnotatePVC(w *planner.Planner, m state.Member, n drift.Need, annotation string) {
 	record := steps.RestartRecord{Volume: m.Volume.Name, Annotation: annotation}
 	w.Propose(planner.Membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: n.Why, Record: record},
 		n.Activity, n.Why)
 }
 
-// acceptsRestarted reports whether the process in the Pod accepts the peer certificate of a member that starts now.
-func acceptsRestarted(c *state.Cluster, p state.Pod) bool {
+// acceptsRestartedPeer reports whether the process in the Pod accepts the peer certificate of a member that starts now.
+func acceptsRestartedPeer(c *state.Cluster, p state.Pod) bool {
 	return c.TLS == nil ||
-		(trust.TrustsIssuer(c.TLS, p, state.PeerCertificate) && !trust.ExpiredForGood(c, state.PeerCertificate))
+		(trust.TrustsIssuer(c.TLS, p, state.PeerCertificate) && !trust.ExpiredUntilCARotation(c, state.PeerCertificate))
 }
 
-// memberRejectingReturn names another member that would reject the peer certificate of m after a restart of m.
-func memberRejectingReturn(c *state.Cluster, m state.Member) string {
+// peerRejectingAfterRestart names another member that would reject the peer certificate of m after a restart of m.
+func peerRejectingAfterRestart(c *state.Cluster, m state.Member) string {
 	for _, other := range c.Members {
-		if other.ID != m.ID && other.Pod != nil && !acceptsRestarted(c, *other.Pod) {
+		if other.ID != m.ID && other.Pod != nil && !acceptsRestartedPeer(c, *other.Pod) {
 			return other.Name
 		}
 	}

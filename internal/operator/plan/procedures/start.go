@@ -37,7 +37,7 @@ func FixStoppedPod(w *planner.Planner, m state.Member, activity string) bool {
 	}
 	why := whyPodCannotRun(w.Cluster, m)
 	if why == "" {
-		awaitAdmission(w, *p, activity)
+		reportPodRejectedByNode(w, *p, activity)
 		return false
 	}
 	kind := planner.Creation
@@ -60,11 +60,11 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 	switch misplaced := whyAffinityIsOutdated(c, m); {
 	case misplaced != "":
 		return misplaced
-	case p.Finished && nodes.AdmissionRetryIn(c, *p) == 0:
-		return whyFinished(*p)
+	case p.Finished && nodes.RejectedPodRetryIn(c, *p) == 0:
+		return whyPodTerminated(*p)
 	case stopped && templates.PodOutdated(c, m):
 		return "it is not running, and the spec has changed"
-	case stopped && drift.StuckAfterPatch(c, m):
+	case stopped && drift.StuckAfterImagePatch(c, m):
 		return "its new image does not start in place, and admission may treat a new Pod differently"
 	case c.TLS.HasOutdatedTrust(*p) && launch.WhyCannotStart(c, m) == "" && (!c.Formed() || stopped):
 		return "it must load the new CA bundle"
@@ -77,7 +77,7 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 	}
 }
 
-func whyFinished(p state.Pod) string {
+func whyPodTerminated(p state.Pod) string {
 	if p.Evicted != "" {
 		return "the kubelet evicted it (" + p.Evicted + ")"
 	}
@@ -99,9 +99,9 @@ func whyAffinityIsOutdated(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// awaitAdmission reports that the Pod's node has rejected it, during the pause before the Pod is recreated.
-func awaitAdmission(w *planner.Planner, p state.Pod, activity string) {
-	if rest := nodes.AdmissionRetryIn(w.Cluster, p); rest > 0 {
+// reportPodRejectedByNode reports that the Pod's node has rejected it, during the pause before the Pod is recreated.
+func reportPodRejectedByNode(w *planner.Planner, p state.Pod, activity string) {
+	if rest := nodes.RejectedPodRetryIn(w.Cluster, p); rest > 0 {
 		why := state.Truncate(p.Waiting, state.MaxQuoted)
 		w.Report(reasons.PodNotStarting.With(p.Node + " rejected it: " + why))
 		w.Report(reasons.Wait(activity, fmt.Sprintf("node %s refuses to run %s (%s)", p.Node, p.Name, why)).
@@ -128,8 +128,8 @@ func patchStoppedPod(w *planner.Planner, m state.Member, activity string) bool {
 	d := templates.Difference(c, m, version)
 	const why = "it is not running, and its %s"
 	switch {
-	case launch.CanPatchStopped(c, m, d, version):
-		w.Propose(planner.Creation, PatchStep(c, m, version), activity, fmt.Sprintf(why, "image has changed"))
+	case launch.CanPatchStoppedPod(c, m, d, version):
+		w.Propose(planner.Creation, PatchImageStep(c, m, version), activity, fmt.Sprintf(why, "image has changed"))
 	case d.Resources && !templates.ResizeRefused(c, m, d):
 		w.Propose(planner.Creation, ResizeStep(c, m), activity, fmt.Sprintf(why, "CPU and memory have changed"))
 	default:
@@ -138,8 +138,8 @@ func patchStoppedPod(w *planner.Planner, m state.Member, activity string) bool {
 	return true
 }
 
-// PatchStep is the step that gives the member's Pod the image of this version.
-func PatchStep(c *state.Cluster, m state.Member, version string) steps.PatchPod {
+// PatchImageStep is the step that gives the member's Pod the image of this version.
+func PatchImageStep(c *state.Cluster, m state.Member, version string) steps.PatchPod {
 	return steps.PatchPod{
 		Member: m.Name, PodUID: m.Pod.UID, Volume: m.VolumeName(), Version: version,
 		Image: member.Image(c, version),

@@ -13,19 +13,21 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// HasSlice reports whether the cluster has an EndpointSlice for the alias.
-func HasSlice(c *state.Cluster, a state.Alias) bool { return slices.Contains(c.AliasSlices, a.Name) }
-
-// MayRoute reports whether an EndpointSlice may lead the alias to the members.
-// Invariant: a slice can redirect anyone's traffic, so someone else's Service gets one only after the switch of an
-// approved takeover.
-func MayRoute(c *state.Cluster, a state.Alias) bool {
-	return len(a.Ports) > 0 && ((!a.Foreign && c.Formed()) || c.TookOver() || HasSlice(c, a))
+// HasEndpointSlice reports whether the cluster has an EndpointSlice for the alias.
+func HasEndpointSlice(c *state.Cluster, a state.Alias) bool {
+	return slices.Contains(c.AliasSlices, a.Name)
 }
 
-// ManagerDanger says why the Pod DNS names below an alias Service are not published: whatever managed the old etcd,
+// MayRouteToMembers reports whether an EndpointSlice may lead the alias to the members.
+// Invariant: a slice can redirect anyone's traffic, so someone else's Service gets one only after the switch of an
+// approved takeover.
+func MayRouteToMembers(c *state.Cluster, a state.Alias) bool {
+	return len(a.Ports) > 0 && ((!a.Foreign && c.Formed()) || c.TookOver() || HasEndpointSlice(c, a))
+}
+
+// WhyPodNamesUnsafe says why the Pod DNS names below an alias Service are not published: whatever managed the old etcd,
 // such as a Helm hook or another operator, could use the names to remove this cluster's members.
-func ManagerDanger(a state.Alias) string {
+func WhyPodNamesUnsafe(a state.Alias) string {
 	m := a.Manager
 	who := map[state.ManagerKind]string{
 		state.ManagerHook:     fmt.Sprintf("the hook %s of Helm release %s", m.Name, m.Owner),
@@ -35,8 +37,8 @@ func ManagerDanger(a state.Alias) string {
 	return fmt.Sprintf("%s could remove this cluster's members through the Pod names below Service %s", who, a.Name)
 }
 
-// ManagerAdvice is what to do about the danger that ManagerDanger describes.
-func ManagerAdvice(c *state.Cluster, a state.Alias) reasons.Action {
+// UnsafePodNamesAdvice is what to do about the danger that WhyPodNamesUnsafe describes.
+func UnsafePodNamesAdvice(c *state.Cluster, a state.Alias) reasons.Action {
 	m, namespace := a.Manager, c.Object.Namespace
 	allow := fmt.Sprintf("kubectl -n %s annotate service %s %s=%s", namespace, a.Name, v1alpha1.AnnotationPodNames,
 		v1alpha1.PodNamesAllowed)
@@ -50,10 +52,10 @@ func ManagerAdvice(c *state.Cluster, a state.Alias) reasons.Action {
 	}
 }
 
-// DNSProbe returns a test alias whose Pod DNS name is published in the same way as those of the real aliases. The Pod
-// that makes a takeover's trial copy resolves the name, to check that such names work in this Kubernetes cluster. The
-// list is empty if no trial needs the alias.
-func DNSProbe(c *state.Cluster) []state.Alias {
+// DNSProbeAliases returns a test alias whose Pod DNS name is published in the same way as those of the real aliases.
+// The Pod that makes a takeover's trial copy resolves the name, to check that such names work in this Kubernetes
+// cluster. The list is empty if no trial needs the alias.
+func DNSProbeAliases(c *state.Cluster) []state.Alias {
 	r := c.ActiveReseed()
 	if r.Kind() != state.KindTakeover || r.Takeover.Trial != nil || len(certs.Aliases(c.Object)) == 0 ||
 		c.Source == nil || len(c.Source.Conflicts) > 0 || c.PeerService == nil {
@@ -63,14 +65,14 @@ func DNSProbe(c *state.Cluster) []state.Alias {
 		Name: metadata.DNSProbeServiceName(c.Object.Name), DNSProbe: true, Headless: true,
 		Ports: []string{metadata.ClientPortName}, PodNames: []string{metadata.DNSProbeHost},
 	}
-	if c.Source.Rejected != "" && !HasSlice(c, a) {
+	if c.Source.Rejected != "" && !HasEndpointSlice(c, a) {
 		return nil
 	}
 	return []state.Alias{a}
 }
 
-// AwaitsDNSProbe reports whether the trial Pod must wait, because the test alias (see DNSProbe) has no EndpointSlice
-// yet.
+// AwaitsDNSProbe reports whether the trial Pod must wait, because the test alias (see DNSProbeAliases) has no
+// EndpointSlice yet.
 func AwaitsDNSProbe(c *state.Cluster) bool {
 	return len(certs.Aliases(c.Object)) > 0 && !slices.Contains(c.AliasSlices, metadata.DNSProbeServiceName(c.Object.Name))
 }

@@ -19,12 +19,12 @@ import (
 // imageRefused reports whether admission has refused to patch the member's Pod to the image of this version, and a new
 // Pod could get the image instead.
 func imageRefused(c *state.Cluster, m state.Member, version string) bool {
-	return m.Pod.ImageRefused == member.Image(c, version) && survivesNewPod(c, m, version)
+	return m.Pod.ImageRefused == member.Image(c, version) && newPodCanReachVersion(c, m, version)
 }
 
-// survivesNewPod reports whether the member can reach the version through a new Pod. An ephemeral member is relocated
-// for that, and a new member always joins with the cluster's current minor version.
-func survivesNewPod(c *state.Cluster, m state.Member, version string) bool {
+// newPodCanReachVersion reports whether the member can reach the version through a new Pod. An ephemeral member is
+// relocated for that, and a new member always joins with the cluster's current minor version.
+func newPodCanReachVersion(c *state.Cluster, m state.Member, version string) bool {
 	return !c.Ephemeral() || releases.Minor(version) == releases.Minor(m.Pod.Version)
 }
 
@@ -39,7 +39,7 @@ func LaunchInNewPod(c *state.Cluster, member, version string) (steps.Launch, boo
 		if version != "" {
 			l.Incarnation.Version = version
 		}
-		return l, survivesNewPod(c, m, l.Incarnation.Version)
+		return l, newPodCanReachVersion(c, m, l.Incarnation.Version)
 	}
 	return steps.Launch{}, false
 }
@@ -48,10 +48,10 @@ func LaunchInNewPod(c *state.Cluster, member, version string) (steps.Launch, boo
 // pkg/kubelet/images/types.go, kuberuntime).
 var cannotCreate = []string{"ErrImage", "ImagePullBackOff", "ImageInspectError", "InvalidImageName", "CreateContainer"}
 
-// StuckAfterPatch reports whether the container cannot be created since its image was changed in place, and a new Pod
-// could replace the member's Pod. The new Pod was never patched, so an image that is really missing causes no loop.
+// StuckAfterImagePatch reports whether the container cannot be created since its image was changed in place, and a new
+// Pod could replace the member's Pod. The new Pod was never patched, so an image that is really missing causes no loop.
 // Invariant: the data is on a volume, and the member is already down.
-func StuckAfterPatch(c *state.Cluster, m state.Member) bool {
+func StuckAfterImagePatch(c *state.Cluster, m state.Member) bool {
 	waits := func(reason string) bool { return strings.HasPrefix(m.Pod.Waiting, reason) }
 	return !c.Ephemeral() && m.Pod.PatchedContainer != "" && slices.ContainsFunc(cannotCreate, waits) &&
 		launch.WhyCannotStart(c, m) == "" && templates.WhyUnschedulable(c, m) == "" && !nodes.IsCordoned(c, m)

@@ -19,12 +19,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
-// treatment is how a change is applied to a member, from least to most disruptive.
-type treatment int
+// changeMethod is how a change is applied to a member, from least to most disruptive.
+type changeMethod int
 
 const (
 	// Untouched means that nothing has to change.
-	Untouched treatment = iota
+	Untouched changeMethod = iota
 	// Patched means that the member's container is restarted with another image, in the same Pod.
 	Patched
 	// Recreated means that the member's Pod is recreated on the same volume.
@@ -35,7 +35,7 @@ const (
 
 // Need is a change that a voter has to undergo.
 type Need struct {
-	Treatment treatment
+	Treatment changeMethod
 	// Activity is the condition reason that the status shows during the change. Why is a clause for its message, such as
 	// "its image changed".
 	Activity, Why string
@@ -48,7 +48,8 @@ type Need struct {
 
 // changeReasons each report one reason why a voter must change. To add a reason, add a function here.
 var changeReasons = []func(*state.Cluster, state.Member) Need{
-	repairNeed, trustNeed, TemplateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed, peerURLNeed, snapshotCountNeed,
+	repairNeed, caBundleRestartNeed, TemplateNeed, quotaRestartNeed, relocationNeed, smallerVolumeNeed,
+	extraMemberMoveNeed, httpsPeerURLNeed, snapshotCountNeed,
 }
 
 // NeedOf is the most disruptive change that anything requires of the member. In a tie, the earlier entry of
@@ -58,7 +59,7 @@ func NeedOf(c *state.Cluster, m state.Member) Need {
 	if m.Learner || !m.Listed {
 		return most
 	}
-	c = templates.RolloutTarget(c, m)
+	c = templates.WithRolloutSpec(c, m)
 	for _, source := range changeReasons {
 		if n := source(c, m); n.Treatment > most.Treatment {
 			most = n
@@ -76,9 +77,9 @@ func relocateIfEphemeral(c *state.Cluster, n Need) Need {
 	return n
 }
 
-// trustNeed restarts members whose process has an outdated CA bundle, because etcd reads CA files only on startup. A
-// member that would not survive a restart is replaced on request.
-func trustNeed(c *state.Cluster, m state.Member) Need {
+// caBundleRestartNeed restarts members whose process has an outdated CA bundle, because etcd reads CA files only on
+// startup. A member that would not survive a restart is replaced on request.
+func caBundleRestartNeed(c *state.Cluster, m state.Member) Need {
 	if n := enablingTLSNeed(c, m); n.Treatment != Untouched {
 		return n
 	}
@@ -89,7 +90,7 @@ func trustNeed(c *state.Cluster, m state.Member) Need {
 		Treatment: Recreated, Activity: v1alpha1.ReasonRotatingCA, RestoresReach: true,
 		Why: "it must load the new CA bundle",
 	}
-	if health.LostByRestart(c, m) && health.ReplacementRequested(c, m) {
+	if health.NeedsRestartThatLosesData(c, m) && health.ReplacementRequested(c, m) {
 		n.Treatment = Relocated
 	}
 	return n
@@ -113,8 +114,9 @@ func enablingTLSNeed(c *state.Cluster, m state.Member) Need {
 	return n
 }
 
-// peerURLNeed changes the peer URL of a member to https. An ephemeral member is replaced by one that joins with https.
-func peerURLNeed(c *state.Cluster, m state.Member) Need {
+// httpsPeerURLNeed changes the peer URL of a member to https. An ephemeral member is replaced by one that joins with
+// https.
+func httpsPeerURLNeed(c *state.Cluster, m state.Member) Need {
 	// Invariant: no peer URL is changed to https while a member runs without the certificates to dial it.
 	if !metadata.PlainURL(m.PeerURL) || !c.AllHaveCertificates() {
 		return Need{}
@@ -138,13 +140,13 @@ func TemplateNeed(c *state.Cluster, m state.Member) Need {
 	if behind {
 		version = c.Version()
 	}
-	activity, why := templateChange(m, version, d)
+	activity, why := describeTemplateChange(m, version, d)
 	stopped := !m.Pod.Running && !m.Probe.Answered
-	remade := len(d.Recreate) > 0 || (d.Image && !launch.HasFlagsOf(c, m, version)) || behind
+	remade := len(d.Recreate) > 0 || (d.Image && !launch.PodHasFlagsOfVersion(c, m, version)) || behind
 	switch {
-	case stopped && (!c.Ephemeral() || launch.CanPatchStopped(c, m, d, version)):
+	case stopped && (!c.Ephemeral() || launch.CanPatchStoppedPod(c, m, d, version)):
 		return Need{} // it is recreated immediately; see procedures.FixStoppedPod
-	case QuotaOnHold(c, m):
+	case QuotaChangeOnHold(c, m):
 		return Need{} // reported by space.HoldQuotaEdit
 	case remade && templates.FitsNoNode(c, m):
 		return Need{} // reported by rollout.ResizeInPlace
@@ -154,24 +156,24 @@ func TemplateNeed(c *state.Cluster, m state.Member) Need {
 		why = "its node cannot resize its CPU and memory in place"
 		return Need{Treatment: Recreated, Activity: activity, Why: why}
 	case d.Image:
-		return Need{Treatment: imageTreatment(c, m, version), Activity: activity, Why: why}
+		return Need{Treatment: imageChangeMethod(c, m, version), Activity: activity, Why: why}
 	default:
 		return Need{}
 	}
 }
 
-// imageTreatment changes the image in place, unless admission only allows it in a new Pod.
-func imageTreatment(c *state.Cluster, m state.Member, version string) treatment {
+// imageChangeMethod changes the image in place, unless admission only allows it in a new Pod.
+func imageChangeMethod(c *state.Cluster, m state.Member, version string) changeMethod {
 	if imageRefused(c, m, version) {
 		return Recreated
 	}
 	return Patched
 }
 
-// quotaNeed restarts members whose quota has grown with their volumes, because etcd reads it only on startup. It also
-// restarts members that started while the spec's quota was on hold. A quota that differs for another reason, such as a
-// new default in a later operator, restarts no member.
-func quotaNeed(c *state.Cluster, m state.Member) Need {
+// quotaRestartNeed restarts members whose quota has grown with their volumes, because etcd reads it only on startup. It
+// also restarts members that started while the spec's quota was on hold. A quota that differs for another reason, such
+// as a new default in a later operator, restarts no member.
+func quotaRestartNeed(c *state.Cluster, m state.Member) Need {
 	wanted := sizing.WantedQuota(c)
 	heldBack := m.Pod != nil && !member.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota != wanted
 	if heldBack && sizing.StartingQuota(c) == wanted {
@@ -203,9 +205,9 @@ func snapshotCountNeed(c *state.Cluster, m state.Member) Need {
 	}
 }
 
-// QuotaOnHold reports whether the member's rollout is on hold because the spec's new database quota is larger than the
-// volumes, or too small for a member's database.
-func QuotaOnHold(c *state.Cluster, m state.Member) bool {
+// QuotaChangeOnHold reports whether the member's rollout is on hold because the spec's new database quota is larger
+// than the volumes, or too small for a member's database.
+func QuotaChangeOnHold(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.Terminating {
 		return false
 	}
@@ -216,13 +218,13 @@ func QuotaOnHold(c *state.Cluster, m state.Member) bool {
 	}
 	quota := sizing.WantedQuota(c)
 	return quota != m.Quota() &&
-		(sizing.QuotaAheadOfVolumes(c, quota) || (quota < m.Quota() && len(sizing.TooLargeForQuota(c, quota)) > 0))
+		(sizing.QuotaExceedsVolumes(c, quota) || (quota < m.Quota() && len(sizing.MembersTooLargeForQuota(c, quota)) > 0))
 }
 
 // repairNeed relocates a healthy member whose volume is about to be lost, or whose replacement was requested. The
 // member is useful as long as it runs, and its Pod keeps its data.
 func repairNeed(c *state.Cluster, m state.Member) Need {
-	why := health.WhyEndangered(c, m)
+	why := health.WhyLostIfPodStops(c, m)
 	switch {
 	case m.Health != state.Healthy:
 		return Need{}
@@ -237,11 +239,11 @@ func repairNeed(c *state.Cluster, m state.Member) Need {
 // relocationNeed relocates a voter that cannot stay on its volume or node. The voter may be healthy, and is not stopped
 // until another member has replaced it.
 func relocationNeed(c *state.Cluster, m state.Member) Need {
-	why := volumes.ClassMismatch(c, m.Volume)
+	why := volumes.StorageClassMismatch(c, m.Volume)
 	if why == "" {
-		why = strandedBySpec(c, m)
+		why = whySpecStrandsVolume(c, m)
 	}
-	if why == "" && c.Replicas() == 1 && nodes.IsCordoned(c, m) && !health.InSurgeSlot(c, m) {
+	if why == "" && c.Replicas() == 1 && nodes.IsCordoned(c, m) && !health.IsTemporaryExtra(c, m) {
 		why = "it is the only member, and its node " + m.Pod.Node + " is cordoned"
 	}
 	if why == "" {
@@ -250,16 +252,16 @@ func relocationNeed(c *state.Cluster, m state.Member) Need {
 	return Need{Treatment: Relocated, Activity: v1alpha1.ReasonMovingMember, Why: why}
 }
 
-// strandedBySpec says why the member must be relocated if it needs a new Pod, and spec.podTemplate allows no node that
-// can attach its volume. The result is empty otherwise. A node that merely stops matching the spec causes no
+// whySpecStrandsVolume says why the member must be relocated if it needs a new Pod, and spec.podTemplate allows no node
+// that can attach its volume. The result is empty otherwise. A node that merely stops matching the spec causes no
 // relocation: running Pods stay, as they do for any workload.
-func strandedBySpec(c *state.Cluster, m state.Member) string {
+func whySpecStrandsVolume(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.PV == nil || !m.Volume.PV.Excluded || m.Pod == nil {
 		return ""
 	}
 	version := c.Version() // even while the upgrade must wait, as it does during a relocation
 	switch changed := member.Compare(m.Pod.Applied, templates.DesiredTemplate(c, m)).Recreate; {
-	case len(changed) == 0 && (!templates.Difference(c, m, version).Image || launch.HasFlagsOf(c, m, version)):
+	case len(changed) == 0 && (!templates.Difference(c, m, version).Image || launch.PodHasFlagsOfVersion(c, m, version)):
 		return ""
 	case slices.Equal(changed, []string{"storage.size"}) && sizing.WantedQuota(c) == m.Quota():
 		return "" // volumes have grown, and the quota has not
@@ -267,10 +269,10 @@ func strandedBySpec(c *state.Cluster, m state.Member) string {
 	return "its volume cannot be attached to any node that spec.podTemplate allows"
 }
 
-// shrinkNeed relocates voters to smaller volumes, because Kubernetes cannot shrink a volume. It does so only if all
-// members' data is known to fit, with room to grow.
-func shrinkNeed(c *state.Cluster, m state.Member) Need {
-	if m.Volume == nil || !sizing.IsOversized(c, *m.Volume) || sizing.FitOnSpecSize(c) != sizing.DataFits {
+// smallerVolumeNeed relocates voters to smaller volumes, because Kubernetes cannot shrink a volume. It does so only if
+// all members' data is known to fit, with room to grow.
+func smallerVolumeNeed(c *state.Cluster, m state.Member) Need {
+	if m.Volume == nil || !sizing.IsOversized(c, *m.Volume) || sizing.DataFitOnSpecSize(c) != sizing.DataFits {
 		return Need{}
 	}
 	for _, voter := range c.Voters() {
@@ -285,9 +287,9 @@ func shrinkNeed(c *state.Cluster, m state.Member) Need {
 	}
 }
 
-// surgeNeed moves the temporary extra member of a relocation to a free ordinal below spec.replicas.
-func surgeNeed(c *state.Cluster, m state.Member) Need {
-	if !health.InSurgeSlot(c, m) || !hasLowSlot(c) {
+// extraMemberMoveNeed moves the temporary extra member of a relocation to a free ordinal below spec.replicas.
+func extraMemberMoveNeed(c *state.Cluster, m state.Member) Need {
+	if !health.IsTemporaryExtra(c, m) || !hasFreeLowOrdinal(c) {
 		return Need{}
 	}
 	return Need{

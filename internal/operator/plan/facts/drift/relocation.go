@@ -10,13 +10,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 )
 
-// A healthy member is relocated without reducing redundancy. An extra voter is added in the lowest free slot (the surge
-// slot), then the member is removed, which frees its slot for the next relocation. Finally the member in the surge slot
-// is relocated to the remaining free slot, so that slots and endpoints end up as they began.
+// A healthy member is relocated without reducing redundancy. A temporary extra voter is added with the lowest free
+// ordinal, then the member is removed, which frees its ordinal for the next relocation. Finally the extra voter is
+// relocated to the remaining free ordinal, so that member names and endpoints end up as they began.
 
-// VoterGoal is the number of voters to grow to: one more than desired while a member must be relocated, and has not
-// been stopped for its removal yet.
-func VoterGoal(c *state.Cluster) int {
+// TargetVoterCount is the number of voters to grow to: one more than desired while a member must be relocated, and has
+// not been stopped for its removal yet.
+func TargetVoterCount(c *state.Cluster) int {
 	leaving := c.VoterCount() > c.Replicas() && slices.ContainsFunc(c.Members, traffic.StoppedForRemoval)
 	if !leaving && len(MembersToRelocate(c)) > 0 {
 		return c.Replicas() + 1
@@ -29,7 +29,7 @@ func VoterGoal(c *state.Cluster) int {
 func MembersToRelocate(c *state.Cluster) []state.Member {
 	list := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return NeedOf(c, m).Treatment != Relocated })
 	slices.SortStableFunc(list, func(a, b state.Member) int {
-		return cmp.Or(cmp.Compare(state.OneIf(health.InSurgeSlot(c, a)), state.OneIf(health.InSurgeSlot(c, b))),
+		return cmp.Or(cmp.Compare(state.OneIf(health.IsTemporaryExtra(c, a)), state.OneIf(health.IsTemporaryExtra(c, b))),
 			CompareLeaderLast(c, a, b))
 	})
 	return list
@@ -41,11 +41,11 @@ func MembersToRelocate(c *state.Cluster) []state.Member {
 // Invariant: a scale-down removes its dead voters first. Only a member that was added for a relocation waits for them.
 func ReplacedVoter(c *state.Cluster) *state.Member {
 	leaving := MembersToRelocate(c)
-	if len(leaving) == 0 || health.InSurgeSlot(c, leaving[0]) || c.VoterCount() != VoterGoal(c) {
+	if len(leaving) == 0 || health.IsTemporaryExtra(c, leaving[0]) || c.VoterCount() != TargetVoterCount(c) {
 		return nil
 	}
 	voters := c.Voters()
-	hasStandIn := slices.ContainsFunc(voters, func(m state.Member) bool { return health.InSurgeSlot(c, m) })
+	hasStandIn := slices.ContainsFunc(voters, func(m state.Member) bool { return health.IsTemporaryExtra(c, m) })
 	if !hasStandIn && SurplusVoter(c, voters).Health == state.Unhealthy {
 		return nil
 	}
@@ -53,16 +53,18 @@ func ReplacedVoter(c *state.Cluster) *state.Member {
 }
 
 // SurplusVoter chooses the voter to remove, in this order: an unhealthy one (preferably not one that is just starting),
-// one whose removal has begun, one that must be relocated anyway, the one with the highest slot. Unknown health does
+// one whose removal has begun, one that must be relocated anyway, the one with the highest ordinal. Unknown health does
 // not count as unhealthy.
 func SurplusVoter(c *state.Cluster, voters []state.Member) state.Member {
 	return slices.MaxFunc(voters, func(a, b state.Member) int {
 		for _, key := range []func(state.Member) int{
-			func(m state.Member) int { return state.OneIf(m.Health == state.Unhealthy && StartupWait(c, m) == 0) },
+			func(m state.Member) int {
+				return state.OneIf(m.Health == state.Unhealthy && RemainingStartupWait(c, m) == 0)
+			},
 			func(m state.Member) int { return state.OneIf(m.Health == state.Unhealthy) },
 			func(m state.Member) int { return state.OneIf(m.Retiring()) },
 			func(m state.Member) int {
-				return state.OneIf(NeedOf(c, m).Treatment == Relocated && !health.InSurgeSlot(c, m))
+				return state.OneIf(NeedOf(c, m).Treatment == Relocated && !health.IsTemporaryExtra(c, m))
 			},
 			func(m state.Member) int { return m.Slot },
 		} {
@@ -77,16 +79,16 @@ func SurplusVoter(c *state.Cluster, voters []state.Member) state.Member {
 // startupPatience is how long a scale-down waits for a member whose Pod was just created.
 const startupPatience = time.Minute
 
-// StartupWait is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. Such a voter is
-// loading its data or has not failed yet, and removing it from a slot that stays would force another member to relocate
-// there. A large clock skew relative to Kubernetes causes no wait.
-func StartupWait(c *state.Cluster, m state.Member) time.Duration {
+// RemainingStartupWait is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. Such a
+// voter is loading its data or has not failed yet, and its ordinal is below spec.replicas, so removing it would force
+// another member to move to that ordinal. A large clock skew relative to Kubernetes causes no wait.
+func RemainingStartupWait(c *state.Cluster, m state.Member) time.Duration {
 	p := m.Pod
 	if m.Slot >= c.Replicas() || m.Retiring() || m.Health != state.Unhealthy || p == nil || p.Terminating || p.Finished ||
 		health.WhyLost(c, m) != "" {
 		return 0
 	}
-	if health.IsLoading(c, m) {
+	if health.IsLoadingData(c, m) {
 		return startupPatience
 	}
 	if p.LastExit != nil || c.Now.Sub(p.Created).Abs() >= startupPatience {
@@ -95,8 +97,8 @@ func StartupWait(c *state.Cluster, m state.Member) time.Duration {
 	return startupPatience - c.Now.Sub(p.Created)
 }
 
-// VacantSlot returns the lowest member ordinal below spec.replicas that is not in use.
-func VacantSlot(c *state.Cluster) (slot int, vacant bool) {
+// LowestFreeOrdinal returns the lowest member ordinal below spec.replicas that is not in use.
+func LowestFreeOrdinal(c *state.Cluster) (slot int, vacant bool) {
 	for slot := range c.Replicas() {
 		if !c.SlotOccupied(slot) {
 			return slot, true

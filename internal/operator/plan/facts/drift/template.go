@@ -22,7 +22,7 @@ func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) 
 	case !m.Pod.Running && !m.Probe.Answered:
 		return versions.ForStoppedMember(c, m), nil
 	case releases.Minor(wanted) == releases.Minor(has):
-		return versions.RevertForSnapshots(c, wanted)
+		return versions.RevertIfSnapshotMissing(c, wanted)
 	case restores.Pending(c): // the wanted minor is for the restored cluster
 		return has, nil
 	}
@@ -30,7 +30,7 @@ func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) 
 	if releases.Older(wanted, has) {
 		refused = versions.RevertRefusal(c, has)
 	}
-	if refused == nil && c.Ephemeral() && !launch.SameFlags(c, m, wanted) {
+	if refused == nil && c.Ephemeral() && !launch.VersionKeepsFlags(c, m, wanted) {
 		refused = versions.Refusal(wanted, "it needs different flags, and with ephemeral storage that would lose the data",
 			reasons.RevertVersionOrCopy)
 	}
@@ -45,16 +45,17 @@ func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) 
 // not the version change is allowed right now, because no version change is allowed during a relocation.
 func flagsBlockVersionChange(c *state.Cluster, m state.Member) bool {
 	return c.Ephemeral() && releases.Minor(c.Version()) != releases.Minor(m.Pod.Version) &&
-		launch.SameFlags(c, m, c.Version()) && !launch.HasFlagsOf(c, m, m.Pod.Version)
+		launch.VersionKeepsFlags(c, m, c.Version()) && !launch.PodHasFlagsOfVersion(c, m, m.Pod.Version)
 }
 
-// templateChange returns the condition reason for the member's rollout, and a clause that says what has changed.
-func templateChange(m state.Member, version string, d state.Difference) (activity, why string) {
+// describeTemplateChange returns the condition reason for the member's rollout, and a clause that says what has
+// changed.
+func describeTemplateChange(m state.Member, version string, d state.Difference) (activity, why string) {
 	switch {
 	case m.Pod.Version != version:
-		return versionActivity(m.Pod.Version, version), fmt.Sprintf("etcd %s replaces %s", version, m.Pod.Version)
+		return versionChangeReason(m.Pod.Version, version), fmt.Sprintf("etcd %s replaces %s", version, m.Pod.Version)
 	case d.Image:
-		return versionActivity(m.Pod.Version, version), "its image changed"
+		return versionChangeReason(m.Pod.Version, version), "its image changed"
 	case slices.Contains(d.Recreate, member.Unreadable):
 		return v1alpha1.ReasonRollingOut, member.Unreadable
 	default:
@@ -62,7 +63,7 @@ func templateChange(m state.Member, version string, d state.Difference) (activit
 	}
 }
 
-func versionActivity(from, to string) string {
+func versionChangeReason(from, to string) string {
 	switch {
 	case releases.Minor(from) == releases.Minor(to):
 		return v1alpha1.ReasonRollingOut

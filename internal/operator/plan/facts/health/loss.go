@@ -72,7 +72,7 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 		return Loss{}
 	case IsCorrupt(c, m):
 		return Loss{Why: "its data differs from the majority's", certain: true}
-	case m.HasStaleVoters() && mayReplaceStale(c, m):
+	case m.HasStaleVoters() && mayReplaceForStaleVoters(c, m):
 		return Loss{Why: "it has stale raft voters", certain: true}
 	case m.Health != state.Unhealthy:
 		return Loss{}
@@ -80,7 +80,7 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 		return Loss{Why: "its data was wiped and it refuses to start empty", certain: true}
 	case volumes.WhyPVCOutdated(c, m.Name, m.Volume) != "":
 		return Loss{Why: volumes.WhyPVCOutdated(c, m.Name, m.Volume), certain: true}
-	case m.Rebound() && DependsOnRebound(c):
+	case m.Rebound() && QuorumNeedsRestoredPVs(c):
 		return Loss{} // its data is evidence for a recovery
 	case m.Rebound():
 		return Loss{Why: "its data was restored to a different PersistentVolume and may be an older copy", certain: true}
@@ -98,11 +98,11 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 	return l
 }
 
-// mayReplaceStale reports whether replacing a member whose raft state has an outdated list of voters is known to be
-// safe, or was requested.
+// mayReplaceForStaleVoters reports whether replacing a member whose raft state has an outdated list of voters is known
+// to be safe, or was requested.
 // Invariant: the leader's raft has the listed members, so the new member gets those. And the member's volume is kept,
 // because it may have acknowledged writes as a second leader.
-func mayReplaceStale(c *state.Cluster, m state.Member) bool {
+func mayReplaceForStaleVoters(c *state.Cluster, m state.Member) bool {
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader == nil || leader.HasStaleVoters() {
 		return false
@@ -133,7 +133,7 @@ func lossOnRequest(c *state.Cluster, m state.Member, found Loss) Loss {
 	switch {
 	case found.Why != "" && !found.Pending(c):
 	case m.Pod == nil && m.Volume != nil && m.Volume.Retired: // it can never be started
-	case m.Pod == nil || m.Pod.Ready || IsLoading(c, m):
+	case m.Pod == nil || m.Pod.Ready || IsLoadingData(c, m):
 		return found // it is started first, or is serving and its problem may be temporary
 	default:
 		since := m.Pod.NotReadySince
@@ -164,9 +164,9 @@ func IsReplaceable(c *state.Cluster, m state.Member) bool {
 // loadingGrace is how long a kubelet may take to stop a container that failed its startup probe.
 const loadingGrace = 5 * time.Minute
 
-// IsLoading reports whether the member's etcd is still loading its data. That excludes an etcd that has failed to
+// IsLoadingData reports whether the member's etcd is still loading its data. That excludes an etcd that has failed to
 // finish in several starts, and an etcd that its kubelet should have restarted by now, whose disk may be hung.
-func IsLoading(c *state.Cluster, m state.Member) bool {
+func IsLoadingData(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || !p.Loading || p.Terminating || p.Restarts >= CrashLoopRestarts ||
 		p.RunningFor > member.StartupTime+loadingGrace {
@@ -185,8 +185,8 @@ func DataMissing(c *state.Cluster, m state.Member) bool {
 	return m.Volume == nil
 }
 
-// WhyEndangered says why a running member would be lost when its Pod stops; empty if it would not.
-func WhyEndangered(c *state.Cluster, m state.Member) string {
+// WhyLostIfPodStops says why a running member would be lost when its Pod stops; empty if it would not.
+func WhyLostIfPodStops(c *state.Cluster, m state.Member) string {
 	switch {
 	case m.Volume != nil:
 		return m.Volume.WhyAtRisk()
@@ -208,7 +208,7 @@ func LossOfStorage(c *state.Cluster, m state.Member) Loss {
 		if m.Pod.Evicted != "" {
 			l.Why = "the kubelet evicted its Pod along with its data (" + m.Pod.Evicted + ")"
 		}
-		if rest := nodes.AdmissionRetryIn(c, *m.Pod); rest > 0 {
+		if rest := nodes.RejectedPodRetryIn(c, *m.Pod); rest > 0 {
 			l.CountsAt = c.Now.Add(rest)
 		}
 		return l
@@ -263,12 +263,12 @@ func WhyStorageLost(c *state.Cluster, m state.Member) string {
 	if l := LossOfStorage(c, m); l.Why != "" && l.CountsAt.IsZero() {
 		return l.Why
 	}
-	return WhyLongWithoutNode(c, m)
+	return WhyNodeWaitExpired(c, m)
 }
 
-// WhyLongWithoutNode says why the member counts as lost if no node can attach its volume, and its Pod has been pending
+// WhyNodeWaitExpired says why the member counts as lost if no node can attach its volume, and its Pod has been pending
 // for longer than an autoscaler would take to add a node. The result is empty otherwise.
-func WhyLongWithoutNode(c *state.Cluster, m state.Member) string {
+func WhyNodeWaitExpired(c *state.Cluster, m state.Member) string {
 	p := m.Pod
 	if p == nil || p.Node != "" || c.Now.Sub(p.Created) < member.RepairAfter(c.Object) {
 		return ""
@@ -279,9 +279,9 @@ func WhyLongWithoutNode(c *state.Cluster, m state.Member) string {
 	return ""
 }
 
-// LostByRestart reports whether a member is unreachable until it restarts, but would not come back because its volume
-// would be deleted with its Pod. Only an administrator can decide whether the member's data is needed.
-func LostByRestart(c *state.Cluster, m state.Member) bool {
+// NeedsRestartThatLosesData reports whether a member is unreachable until it restarts, but would not come back because
+// its volume would be deleted with its Pod. Only an administrator can decide whether the member's data is needed.
+func NeedsRestartThatLosesData(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
 	return !c.Ephemeral() && trust.RejectsOperator(c, m) && (v == nil || v.WhyUnusable() != "" || v.PV.NoNode())
 }

@@ -12,7 +12,7 @@ import (
 // BusyWithDatabase reports whether the member is known to be working on its database: loading, defragmenting or
 // receiving it.
 func BusyWithDatabase(c *state.Cluster, m state.Member) bool {
-	return m.Defragmentation.Running || m.Process.Busy != "" || IsLoading(c, m)
+	return m.Defragmentation.Running || m.Process.Busy != "" || IsLoadingData(c, m)
 }
 
 // StartingGrace is how long a member's etcd may run without serving before its volume is inspected. A cluster that is
@@ -21,7 +21,7 @@ const StartingGrace = 30 * time.Second
 
 // NeverRan reports whether it is certain that etcd never ran on the member's data: its only Pod has no node, or its
 // image cannot be pulled. Not seeing it run proves nothing, because the kubelet may be about to start it. A Pod that is
-// being deleted no longer shows why it waited, so the verdict from before the deletion stays.
+// being deleted no longer shows why it waited, so the result that was recorded before the deletion is used.
 func NeverRan(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	switch {
@@ -30,20 +30,20 @@ func NeverRan(c *state.Cluster, m state.Member) bool {
 	case p == nil && m.Volume == nil:
 		return !m.Launched // a launched one may have a Pod and PVC that the cache lacks, or have lost them
 	case p == nil:
-		return foundUnused(c, m, m.Volume.Version)
+		return recordedAsNeverRun(c, m, m.Volume.Version)
 	case !p.VolumeWasNew || p.Running || p.Restarts > 0 || (p.LastExit != nil && !p.LastExit.Presumed):
 		return false
-	case p.Terminating && foundUnused(c, m, p.Version):
+	case p.Terminating && recordedAsNeverRun(c, m, p.Version):
 		return true
 	default:
 		return !p.Finished && p.LastExit == nil && (p.Node == "" || imageMissing(p.Waiting))
 	}
 }
 
-// foundUnused reports whether an earlier decision has found that the member never ran. Either its volume records that,
-// or the cluster's bootstrap record (the latch) has changed to another minor version, which happens only if no member
-// has run.
-func foundUnused(c *state.Cluster, m state.Member, version string) bool {
+// recordedAsNeverRun reports whether an earlier decision has found that the member never ran. Either its volume records
+// that, or the cluster's bootstrap record (the latch) has changed to another minor version, which happens only if no
+// member has run.
+func recordedAsNeverRun(c *state.Cluster, m state.Member, version string) bool {
 	switched := c.Latch != nil && releases.Minor(version) != releases.Minor(c.Latch.Version)
 	return switched || (m.Volume != nil && m.Volume.Unused)
 }

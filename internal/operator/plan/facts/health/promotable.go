@@ -6,10 +6,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Promotable reports whether the learner in the Pod is labeled as a voter and may become one at any moment, even
-// through a call whose response was lost. etcd does not promote a learner that is down, so such a learner must not
+// MayBePromotedAnyMoment reports whether the learner in the Pod is labeled as a voter and may become one at any moment,
+// even through a call whose response was lost. etcd does not promote a learner that is down, so such a learner must not
 // block a node drain forever.
-func Promotable(c *state.Cluster, p *state.Pod) bool {
+func MayBePromotedAnyMoment(c *state.Cluster, p *state.Pod) bool {
 	if p == nil || !p.Voter {
 		return false
 	}

@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// MajorityReady reports whether enough member Pods are ready to form a majority. If the operator sees no quorum then,
-// it may only be unable to reach the members. While etcd's member list is unknown, one of an even number of members may
-// be a learner.
+// MajorityReady reports whether Kubernetes shows enough member Pods as Ready to form a majority of the voters. If the
+// Pods are Ready but the operator sees no quorum, the cause may be the operator's own connection. While etcd's member
+// list is unknown, an even number of members is counted as one voter fewer, because one member may be a learner.
 func MajorityReady(c *state.Cluster) bool {
 	ready, voters := 0, c.VoterCount()
 	if !c.Etcd.Listed && voters%2 == 0 {
@@ -25,14 +25,15 @@ func MajorityReady(c *state.Cluster) bool {
 	return ready > 0 && ready >= quorum.Majority(voters)
 }
 
-// IsCorrupt reports whether the member is known to be corrupt: an alarm names it, or names no member while its hash
-// differs, and a majority of the voters without it has identical data.
+// IsCorrupt reports whether the member is known to be corrupt: etcd's CORRUPT alarm names the member, or the alarm
+// names no member and this member's data hash differs from the majority's. In both cases, a majority of the other
+// voters must have identical data.
 func IsCorrupt(c *state.Cluster, m state.Member) bool {
-	return (c.HasCorruptAlarm(m.ID) || (c.HasUnattributedAlarm() && c.DiffersFromMajority(m))) && MajorityAgrees(c)
+	return (c.HasCorruptAlarm(m.ID) || (c.HasUnattributedAlarm() && c.DiffersFromMajority(m))) && MajorityHasSameData(c)
 }
 
-// MajorityAgrees reports whether a majority of the voters has identical data.
-func MajorityAgrees(c *state.Cluster) bool {
+// MajorityHasSameData reports whether a majority of the voters has identical data.
+func MajorityHasSameData(c *state.Cluster) bool {
 	return c.CountAgreeingVoters() >= quorum.Majority(c.VoterCount())
 }
 
@@ -55,9 +56,9 @@ func ProjectQuorum(c *state.Cluster, kind quorum.Kind, id uint64) quorum.Verdict
 	return quorum.Project(QuorumMembers(c), quorum.Change{Kind: kind, Member: id})
 }
 
-// IsOutvoted reports whether so many voters were added by hand that these members are not a majority. etcd removes no
-// member without a quorum, so only a recovery helps, unless those voters start.
-func IsOutvoted(c *state.Cluster, members []state.Member) bool {
+// OutvotedByUnmanagedVoters reports whether so many voters were added by hand that the given members are not a
+// majority. etcd removes no member without a quorum, so only a recovery helps, unless those voters start.
+func OutvotedByUnmanagedVoters(c *state.Cluster, members []state.Member) bool {
 	added := len(c.Etcd.Unmanaged)
 	return !c.Etcd.Listed && !c.Etcd.Serving && added > 0 && len(members) < quorum.Majority(len(c.Members)+added)
 }
@@ -65,19 +66,24 @@ func IsOutvoted(c *state.Cluster, members []state.Member) bool {
 // OutvotedAdvice is what to do about voters that were added by hand, while there is no quorum. A member that restarts
 // without a quorum serves nothing, not even a snapshot.
 func OutvotedAdvice(c *state.Cluster) reasons.Action {
-	if !IsOutvoted(c, c.Members) {
+	if !OutvotedByUnmanagedVoters(c, c.Members) {
 		return reasons.NoAction // the quorum returns with the cluster's own members
 	}
 	name := c.Object.Name + " -n " + c.Object.Namespace
 	return reasons.SaveSnapshotWhileOutvoted.With(name)
 }
 
-// MustMoveDown reports whether the member has an ordinal beyond spec.replicas, and must move to a lower ordinal.
-func MustMoveDown(c *state.Cluster, m state.Member) bool { return m.Surge() && m.Slot >= c.Replicas() }
+// MustMoveToLowerOrdinal reports whether the member has an ordinal beyond spec.replicas, and must move to a lower
+// ordinal.
+func MustMoveToLowerOrdinal(c *state.Cluster, m state.Member) bool {
+	return m.Surge() && m.Slot >= c.Replicas()
+}
 
-// InSurgeSlot reports whether the member is the temporary extra member of a relocation. Its ordinal is beyond
+// IsTemporaryExtra reports whether the member is the temporary extra member of a relocation. Its ordinal is beyond
 // spec.replicas because it stands in for another member, and not because of a scale-down.
-func InSurgeSlot(c *state.Cluster, m state.Member) bool { return MustMoveDown(c, m) && !m.ScaledDown() }
+func IsTemporaryExtra(c *state.Cluster, m state.Member) bool {
+	return MustMoveToLowerOrdinal(c, m) && !m.ScaledDown()
+}
 
 // LacksFormerVoter reports whether the cluster has lost a voter that is not replaced yet. The member Services show how
 // many voters there were, because they are kept until the cluster is complete again.
@@ -85,10 +91,10 @@ func LacksFormerVoter(c *state.Cluster) bool {
 	return c.VoterCount() < min(c.Replicas(), len(c.MemberServices))
 }
 
-// HasStandIn reports whether an extra voter stands in for a single member that is being relocated. Clients know only
-// the name of member 0 then, so that name must lead to whichever member serves. This lasts through a scale-up until
-// there is a second voter, and does not apply while several members are scaled down to one.
-func HasStandIn(c *state.Cluster) bool {
+// OnlyMemberHasStandIn reports whether an extra voter stands in for a single member that is being relocated. Clients
+// know only the name of member 0 then, so that name must lead to whichever member serves. This lasts through a scale-up
+// until there is a second voter, and does not apply while several members are scaled down to one.
+func OnlyMemberHasStandIn(c *state.Cluster) bool {
 	others := c.MembersWith(func(m state.Member) bool { return !m.Learner && m.Slot != 0 })
 	if len(others) == 0 || slices.ContainsFunc(others, func(m state.Member) bool { return !m.Surge() }) {
 		return false

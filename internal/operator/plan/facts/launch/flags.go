@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// HasFlagsOf reports whether etcd of this version would get exactly the flags that the Pod has. Only then can the image
-// be changed in place. A difference in the flag for the initial corruption check is no reason for a new Pod. Neither
-// are the log limits, if the data would be lost with the Pod.
-func HasFlagsOf(c *state.Cluster, m state.Member, version string) bool {
+// PodHasFlagsOfVersion reports whether etcd of this version would get exactly the flags that the Pod has. Only then can
+// the image be changed in place. A difference in the flag for the initial corruption check is no reason for a new Pod.
+// Neither are the log limits, if the data would be lost with the Pod.
+func PodHasFlagsOfVersion(c *state.Cluster, m state.Member, version string) bool {
 	in, at := Incarnation(c, m), StartOptions(c, m)
 	in.Version = version
 	checks := []state.Start{{}, {Uncompared: true}, {Uncompared: true, ComparedLater: true}}
@@ -22,17 +22,17 @@ func HasFlagsOf(c *state.Cluster, m state.Member, version string) bool {
 	})
 }
 
-// SameFlags reports whether the member gets the same etcd flags with this version as with its current version. Other
-// edits of the spec may still change the flags.
-func SameFlags(c *state.Cluster, m state.Member, version string) bool {
+// VersionKeepsFlags reports whether the member gets the same etcd flags with this version as with its current version.
+// Other edits of the spec may still change the flags.
+func VersionKeepsFlags(c *state.Cluster, m state.Member, version string) bool {
 	has, gets := Incarnation(c, m), Incarnation(c, m)
 	has.Version, gets.Version = m.Pod.Version, version
 	at := StartOptions(c, m)
 	return slices.Equal(member.Flags(c.Object, has, at), member.Flags(c.Object, gets, at))
 }
 
-// CanPatchStopped reports whether a Pod that is not running can get a new image in place. The image must be of the same
-// minor version, or take the same flags. Other edits reach the member later.
-func CanPatchStopped(c *state.Cluster, m state.Member, d state.Difference, version string) bool {
-	return d.Image && (releases.Minor(version) == releases.Minor(m.Pod.Version) || SameFlags(c, m, version))
+// CanPatchStoppedPod reports whether a Pod that is not running can get a new image in place. The image must be of the
+// same minor version, or take the same flags. Other edits reach the member later.
+func CanPatchStoppedPod(c *state.Cluster, m state.Member, d state.Difference, version string) bool {
+	return d.Image && (releases.Minor(version) == releases.Minor(m.Pod.Version) || VersionKeepsFlags(c, m, version))
 }

@@ -27,7 +27,7 @@ func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 		Version:   versions.ForStoppedMember(c, m),
 		Surge:     m.Surge() || (health.DataMissing(c, m) && m.Learner && m.Slot >= c.Replicas()),
 	}
-	SetSizes(c, m, &in)
+	SetVolumeAndQuotaSizes(c, m, &in)
 	if given := sizing.StartingQuota(c); given != sizing.WantedQuota(c) {
 		in.Quota = given
 	}
@@ -40,14 +40,14 @@ func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 	return in
 }
 
-// SetSizes makes a new member's volume as large as the others, unless they are shrinking, and gives it their quota,
-// limited to what its own volume can hold. Values that equal the spec's are left at zero.
-func SetSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
+// SetVolumeAndQuotaSizes makes a new member's volume as large as the others, unless they are shrinking, and gives it
+// their quota, limited to what its own volume can hold. Values that equal the spec's are left at zero.
+func SetVolumeAndQuotaSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 	if c.Ephemeral() {
 		return
 	}
 	volume, quota := sizing.CommonVolumeSize(c), sizing.SmallestVolumeSize(c)
-	if sizing.HasOversizedVolumes(c) && sizing.FitOnSpecSize(c) == sizing.DataFits {
+	if sizing.HasOversizedVolumes(c) && sizing.DataFitOnSpecSize(c) == sizing.DataFits {
 		volume = volumes.SpecSize(c)
 	}
 	if m.Volume == nil {
@@ -55,7 +55,7 @@ func SetSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 	}
 	if volume != volumes.SpecSize(c) {
 		in.VolumeSize = volume
-		in.SizeInSpec = sizing.LargestInSpec(c)
+		in.SizeInSpec = sizing.LargestRequestedSize(c)
 	}
 	if quota != volumes.SpecSize(c) {
 		in.QuotaSize = quota
@@ -68,10 +68,10 @@ func IsBootstrapMember(c *state.Cluster, m state.Member) bool {
 		etcdid.BootstrapMemberID(records.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
 }
 
-// skipsInitialCheck reports whether the member starts without etcd's initial corruption check, and whether the operator
-// compares its data afterward instead. The check waits 7 s for each peer that listens but is itself still in that check
-// (etcd server/embed/etcd.go, StartEtcd), so it suits only a member that starts alone.
-func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater bool) {
+// skipsInitialCorruptionCheck reports whether the member starts without etcd's initial corruption check, and whether
+// the operator compares its data afterward instead. The check waits 7 s for each peer that listens but is itself still
+// in that check (etcd server/embed/etcd.go, StartEtcd), so it suits only a member that starts alone.
+func skipsInitialCorruptionCheck(c *state.Cluster, m state.Member) (skips, comparedLater bool) {
 	peers := slices.DeleteFunc(c.Voters(), func(peer state.Member) bool { return peer.ID == m.ID })
 	down := func(peer state.Member) bool { return peer.Health != state.Healthy }
 	switch {
@@ -95,7 +95,7 @@ func StartOptions(c *state.Cluster, m state.Member) state.Start {
 	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
 	s.PreferredNode = nodes.PreferredNode(c, m)
 	s.ImageRepository = c.ImageRepository
-	s.Uncompared, s.ComparedLater = skipsInitialCheck(c, m)
+	s.Uncompared, s.ComparedLater = skipsInitialCorruptionCheck(c, m)
 	s.AfterCleanStop = m.StoppedForDefragmentation()
 	if c.TLS != nil {
 		s.Trust, s.Certificates, s.AnyPeerName = c.TLS.Trust, c.TLS.Revision(), c.TLS.AnyPeerName
@@ -158,13 +158,13 @@ func WhyCannotStart(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// Seeded is the first member of the cluster that a restore, recovery or takeover creates, with a volume that is sized
-// for its data.
-func Seeded(c *state.Cluster, r state.Reseed) state.Incarnation {
+// FirstMemberOfNewCluster is the first member of the cluster that a restore, recovery or takeover creates, with a
+// volume that is sized for its data.
+func FirstMemberOfNewCluster(c *state.Cluster, r state.Reseed) state.Incarnation {
 	in := records.SeededMember(c.Object, r)
-	SetSizes(c, state.Member{}, &in)
-	if size := sizing.ForSource(c, r.Loss.ChosenSource()); size > 0 {
-		in.VolumeSize, in.SizeInSpec = size, sizing.LargestInSpec(c)
+	SetVolumeAndQuotaSizes(c, state.Member{}, &in)
+	if size := sizing.RecoveryVolumeSize(c, r.Loss.ChosenSource()); size > 0 {
+		in.VolumeSize, in.SizeInSpec = size, sizing.LargestRequestedSize(c)
 	}
 	return in
 }

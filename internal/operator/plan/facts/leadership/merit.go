@@ -13,52 +13,54 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
 )
 
-// Merit says how well a voter suits as the leader. Each bit outweighs all lower ones.
-type Merit int
+// LeaderScore says how well a voter suits as the leader. Each bit outweighs all lower ones.
+type LeaderScore int
 
 const (
-	isPreferred Merit = 1 << iota
+	isPreferred LeaderScore = 1 << iota
 	raisesVersion
 	isNotSlow
 	isNotCordoned
 )
 
-// MeritOf returns how well the voter suits as the leader.
-func MeritOf(c *state.Cluster, m state.Member) Merit {
-	preferred := m.Name == c.Object.Annotations[v1alpha1.AnnotationPreferredLeader] && !StallsVersion(c, m)
+// LeaderScoreOf returns how well the voter suits as the leader.
+func LeaderScoreOf(c *state.Cluster, m state.Member) LeaderScore {
+	preferred := m.Name == c.Object.Annotations[v1alpha1.AnnotationPreferredLeader] && !StalledClusterVersion(c, m)
 	return isNotCordoned.when(!nodes.IsCordoned(c, m)) | isNotSlow.when(!traffic.TooSlowToLead(c, m)) |
-		raisesVersion.when(!StallsVersion(c, m)) | isPreferred.when(preferred)
+		raisesVersion.when(!StalledClusterVersion(c, m)) | isPreferred.when(preferred)
 }
 
-func (m Merit) when(earned bool) Merit {
-	return m * Merit(state.OneIf(earned))
+func (m LeaderScore) when(earned bool) LeaderScore {
+	return m * LeaderScore(state.OneIf(earned))
 }
 
-// StallsVersion reports whether the member has led without deciding the cluster version that an upgrade waits for.
-func StallsVersion(c *state.Cluster, m state.Member) bool {
+// StalledClusterVersion reports whether the member has led without deciding the cluster version that an upgrade waits
+// for.
+func StalledClusterVersion(c *state.Cluster, m state.Member) bool {
 	return slices.Contains(c.Etcd.VersionStall.Leaders, m.ID)
 }
 
 // FarAbove reports whether m exceeds other for a stronger reason than the preferred-leader annotation, so that a
 // leadership transfer should not wait.
-func (m Merit) FarAbove(other Merit) bool { return m&^isPreferred > other&^isPreferred }
+func (m LeaderScore) FarAbove(other LeaderScore) bool { return m&^isPreferred > other&^isPreferred }
 
 // Successor decides who should lead instead of the leader; nil if no one should. If the leader is leaving, any healthy
 // voter is better than an election.
 //
-// Invariant: a leader that is not leaving only gives way to a voter with more merit that is there to stay. So
+// Invariant: a leader that is not leaving only gives way to a voter with a higher score that is there to stay. So
 // leadership never moves back and forth.
 func Successor(c *state.Cluster, leader state.Member, leaving bool) *state.Member {
 	// No member can join under a leader that rejects it, and redundancy comes before speed.
-	rejects := func(m state.Member) int { return state.OneIf(trust.RejectsJoiners(c, m)) }
+	rejects := func(m state.Member) int { return state.OneIf(trust.RejectsNewMembers(c, m)) }
 	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		if m.ID == leader.ID || m.Health != state.Healthy {
 			return true
 		}
-		better := MeritOf(c, m) > MeritOf(c, leader) && !traffic.TooSlowToLead(c, m) && rejects(m) <= rejects(leader)
+		better := LeaderScoreOf(c, m) > LeaderScoreOf(c, leader) && !traffic.TooSlowToLead(c, m) &&
+			rejects(m) <= rejects(leader)
 		// A rollout may be stuck, so a slow leader does not wait for one.
 		restarts := drift.NeedOf(c, m).Treatment != drift.Untouched && !traffic.TooSlowToLead(c, leader)
-		return !leaving && (!better || restarts || !StaysInPlace(c, m))
+		return !leaving && (!better || restarts || !IsStableVoter(c, m))
 	})
 	if len(candidates) == 0 {
 		return nil
@@ -68,9 +70,9 @@ func Successor(c *state.Cluster, leader state.Member, leaving bool) *state.Membe
 			cmp.Compare(state.OneIf(b.Retiring()), state.OneIf(a.Retiring())),
 			cmp.Compare(rejects(b), rejects(a)),
 			cmp.Compare(state.OneIf(traffic.TooSlowToLead(c, b)), state.OneIf(traffic.TooSlowToLead(c, a))),
-			cmp.Compare(state.OneIf(leavesLater(c, b)), state.OneIf(leavesLater(c, a))),
+			cmp.Compare(state.OneIf(willBeRemoved(c, b)), state.OneIf(willBeRemoved(c, a))),
 			cmp.Compare(drift.NeedOf(c, b).Treatment, drift.NeedOf(c, a).Treatment),
-			cmp.Compare(MeritOf(c, a), MeritOf(c, b)),
+			cmp.Compare(LeaderScoreOf(c, a), LeaderScoreOf(c, b)),
 			cmp.Compare(state.OneIf(a.Pod.Ready), state.OneIf(b.Pod.Ready)),
 			// Followers dial a new leader to renew leases, and each attempt at its former address takes 2 s.
 			cmp.Compare(min(a.Pod.RunningFor, StaleAddressTime), min(b.Pod.RunningFor, StaleAddressTime)),
@@ -80,14 +82,14 @@ func Successor(c *state.Cluster, leader state.Member, leaving bool) *state.Membe
 	}))
 }
 
-// leavesLater reports whether a scale-down or a relocation will remove the voter. As the leader, it would cost a second
-// transfer, and etcd drops the writes that are forwarded during each.
-func leavesLater(c *state.Cluster, m state.Member) bool {
+// willBeRemoved reports whether a scale-down or a relocation will remove the voter. As the leader, it would cost a
+// second transfer, and etcd drops the writes that are forwarded during each.
+func willBeRemoved(c *state.Cluster, m state.Member) bool {
 	return (m.Slot >= c.Replicas() && c.VoterCount() > c.Replicas()) || drift.NeedOf(c, m).Treatment == drift.Relocated
 }
 
-// StaysInPlace reports whether a healthy voter is ready, is not about to be removed, and has a working node.
-func StaysInPlace(c *state.Cluster, m state.Member) bool {
+// IsStableVoter reports whether a healthy voter is ready, is not about to be removed, and has a working node.
+func IsStableVoter(c *state.Cluster, m state.Member) bool {
 	if !m.Pod.Ready || m.Retiring() {
 		return false
 	}

@@ -14,9 +14,9 @@ func InMaintenance(c *state.Cluster, m state.Member) bool {
 	return !n.OutOfService && (n.Unschedulable || (m.Volume != nil && m.Volume.NodeDrain.Cordoned))
 }
 
-// Patience is how long the member may wait for a node before it counts as lost.
+// NodeWaitTimeout is how long the member may wait for a node before it counts as lost.
 // Invariant: ordinary maintenance replaces no member.
-func Patience(c *state.Cluster, m state.Member) time.Duration {
+func NodeWaitTimeout(c *state.Cluster, m state.Member) time.Duration {
 	holdsData := m.Volume != nil && !m.Learner
 	if (ZoneIsDown(c, m) && holdsData && len(c.Etcd.Alarms) == 0) || InMaintenance(c, m) {
 		return member.RepairAfterMaintenance(c.Object)
@@ -40,9 +40,9 @@ func ZoneOutageLasts(c *state.Cluster, m state.Member) bool {
 	return c.ZoneIsDown(zone) || (wasDown && ready == 0)
 }
 
-// StopConfirmed reports whether the member is known not to run on its last node. If the member's pending Pod is not
-// pinned to that node, it was created while the node was ready, so the kubelet had stopped the previous Pod.
-func StopConfirmed(m state.Member) bool {
+// MemberKnownStopped reports whether the member is known not to run on its last node. If the member's pending Pod is
+// not pinned to that node, it was created while the node was ready, so the kubelet had stopped the previous Pod.
+func MemberKnownStopped(m state.Member) bool {
 	if m.Volume == nil || m.Peer == state.PeerActive || (m.Pod != nil && m.Pod.Node != "") {
 		return false
 	}

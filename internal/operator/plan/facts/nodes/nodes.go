@@ -35,11 +35,11 @@ func RequiredNode(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil {
 		return ""
 	}
-	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService && !StopConfirmed(m) {
+	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService && !MemberKnownStopped(m) {
 		return m.Volume.Node
 	}
 	if c.Holder.Holds(m.Volume) && c.Holder.Locks {
-		return firstNode(c, m)
+		return nodeThatFilledVolume(c, m)
 	}
 	return ""
 }
@@ -50,7 +50,7 @@ func PreferredNode(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || RequiredNode(c, m) != "" {
 		return ""
 	}
-	return firstNode(c, m)
+	return nodeThatFilledVolume(c, m)
 }
 
 // DescribeIfDown returns a phrase such as " on node a, which is not ready", to append to a sentence about a Pod. It is
@@ -74,10 +74,10 @@ func DeadNodeAdvice(c *state.Cluster, node string) reasons.Action {
 	return reasons.TaintDeadNode.With(node)
 }
 
-// WhyStranded says that an evicted member cannot come back for now, because its volume can only be attached to nodes
-// that are cordoned, not ready, or excluded by the spec. It is empty if the member can, or if that is unknown. A
+// WhyNoNodeForVolume says that an evicted member cannot come back for now, because its volume can only be attached to
+// nodes that are cordoned, not ready, or excluded by the spec. It is empty if the member can, or if that is unknown. A
 // learner has nothing that the voters lack, so another learner is added where it can run.
-func WhyStranded(c *state.Cluster, m state.Member) string {
+func WhyNoNodeForVolume(c *state.Cluster, m state.Member) string {
 	v := m.Volume
 	if v == nil || v.Node == "" || m.Pod == nil || m.Pod.Node != "" || v.PV == nil || !v.PV.Searched ||
 		len(v.PV.Hosts) == 0 {
@@ -96,10 +96,10 @@ func WhyStranded(c *state.Cluster, m state.Member) string {
 // AdmissionPause is how long after its creation a Pod that its node rejected is recreated.
 const AdmissionPause = 30 * time.Second
 
-// AdmissionRetryIn is how much longer to wait before recreating a Pod that its node rejected; 0 for a Pod that ran or
+// RejectedPodRetryIn is how much longer to wait before recreating a Pod that its node rejected; 0 for a Pod that ran or
 // may run. A kubelet rejects a Pod immediately (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the
 // scheduler may well send the next Pod to the same node. A large clock skew relative to Kubernetes causes no pause.
-func AdmissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
+func RejectedPodRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	age := c.Now.Sub(p.Created)
 	if !p.Finished || p.LastExit != nil || p.Restarts > 0 || age.Abs() >= AdmissionPause {
 		return 0
@@ -107,18 +107,19 @@ func AdmissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	return AdmissionPause - age
 }
 
-// TakesPods is state.Node.TakesPods, and true if the operator may not read nodes.
-func TakesPods(c *state.Cluster, node string) bool {
+// AcceptsNewPods reports whether new Pods can be scheduled on the node. It is also true if the operator may not read
+// nodes.
+func AcceptsNewPods(c *state.Cluster, node string) bool {
 	return c.Nodes == nil || c.Nodes[node].TakesPods()
 }
 
 // FirstNodeTime is how long the first member of a new cluster waits for the node on which its volume was filled.
 const FirstNodeTime = 10 * time.Second
 
-// firstNode returns the node on which the first member's volume was filled by a restore, recovery or takeover, while
-// the holder Pod keeps the volume attached there. Without a holder Pod, a takeover still prefers that node, which has
-// the image. It is empty for any other member.
-func firstNode(c *state.Cluster, m state.Member) string {
+// nodeThatFilledVolume returns the node on which the first member's volume was filled by a restore, recovery or
+// takeover, while the holder Pod keeps the volume attached there. Without a holder Pod, a takeover still prefers that
+// node, which has the image. It is empty for any other member.
+func nodeThatFilledVolume(c *state.Cluster, m state.Member) string {
 	node := ""
 	switch r := c.Takeover(); {
 	case c.Holder.Holds(m.Volume):
@@ -127,7 +128,7 @@ func firstNode(c *state.Cluster, m state.Member) string {
 		m.ID == records.SeededMember(c.Object, *r).MemberID:
 		node = m.Volume.Node
 	}
-	if !TakesPods(c, node) {
+	if !AcceptsNewPods(c, node) {
 		return ""
 	}
 	return node

@@ -17,25 +17,25 @@ import (
 
 // rankSources checks the data sources of a recovery (volumes and archives) against each other, and returns them best
 // first. Starting empty comes last.
-func rankSources(c *state.Cluster, found []candidate) []state.DataSource {
+func rankSources(c *state.Cluster, found []sourceCandidate) []state.DataSource {
 	for i, f := range found { // a slot can have the volumes of two members
-		if slices.ContainsFunc(found[:i], func(other candidate) bool { return other.Name == f.Name }) {
+		if slices.ContainsFunc(found[:i], func(other sourceCandidate) bool { return other.Name == f.Name }) {
 			found[i].Name = f.Volume.Volume
 		}
 	}
-	crossCheck(found)
-	traceDescent(c, found)
+	markConflictingSources(found)
+	markReplacedClusters(c, found)
 	var sources []state.DataSource
-	ranked := bestFirst(c, found)
+	ranked := sortSourcesBestFirst(c, found)
 	for _, f := range ranked {
-		f.Rival = findRival(f, ranked)
-		if why, _ := Obstacle(c, &f.DataSource); why != "" {
+		f.Rival = findOtherSideOfFork(f, ranked)
+		if why, _ := WhySourceDoesNotFit(c, &f.DataSource); why != "" {
 			f.Reason = reasons.Join("it "+why, f.Reason)
 		}
 		switch {
 		case f.EndedBy != "":
 			f.Reason = reasons.Join("it holds the data from before "+f.EndedBy, f.Reason)
-		case f.Revision > 0 && f.ClusterID != c.Latch.ClusterID && (c.Formed() || severalHistories(found)):
+		case f.Revision > 0 && f.ClusterID != c.Latch.ClusterID && (c.Formed() || spanSeveralEtcdClusters(found)):
 			f.Reason = reasons.Join(fmt.Sprintf("it holds the data of another etcd cluster (%x)", f.ClusterID), f.Reason)
 		}
 		sources = append(sources, f.DataSource)
@@ -43,7 +43,7 @@ func rankSources(c *state.Cluster, found []candidate) []state.DataSource {
 	return append(sources, state.DataSource{Name: state.EmptySource, State: v1alpha1.SourceEmpty})
 }
 
-func severalHistories(found []candidate) bool {
+func spanSeveralEtcdClusters(found []sourceCandidate) bool {
 	clusters := map[uint64]bool{}
 	for _, f := range found {
 		if f.Revision > 0 && f.EndedBy == "" {
@@ -53,9 +53,9 @@ func severalHistories(found []candidate) bool {
 	return len(clusters) > 1
 }
 
-// crossCheck compares the sources that have the same etcd cluster ID, and marks each source that the others contradict
-// or dispute.
-func crossCheck(found []candidate) {
+// markConflictingSources compares the sources that have the same etcd cluster ID, and marks each source that the others
+// contradict or dispute.
+func markConflictingSources(found []sourceCandidate) {
 	histories := map[uint64]map[string]podresult.DataReport{}
 	for _, f := range found {
 		if histories[f.ClusterID] == nil {
@@ -82,10 +82,11 @@ func crossCheck(found []candidate) {
 	}
 }
 
-// bestFirst orders volumes as raft orders logs, because a deposed leader can have more revisions but fewer acknowledged
-// writes. An archive goes before the first volume that it is ahead of: a volume wins a tie, for its leases and users.
-func bestFirst(c *state.Cluster, found []candidate) []candidate {
-	var volumes, archives []candidate
+// sortSourcesBestFirst orders volumes as raft orders logs, because a deposed leader can have more revisions but fewer
+// acknowledged writes. An archive goes before the first volume that it is ahead of: a volume wins a tie, for its leases
+// and users.
+func sortSourcesBestFirst(c *state.Cluster, found []sourceCandidate) []sourceCandidate {
+	var volumes, archives []sourceCandidate
 	for _, f := range found {
 		if f.Volume != nil {
 			volumes = append(volumes, f)
@@ -93,8 +94,8 @@ func bestFirst(c *state.Cluster, found []candidate) []candidate {
 			archives = append(archives, f)
 		}
 	}
-	slices.SortStableFunc(volumes, func(b, a candidate) int {
-		return cmp.Or(compareStanding(c, a, b), compareLogs(a.report, b.report),
+	slices.SortStableFunc(volumes, func(b, a sourceCandidate) int {
+		return cmp.Or(compareIgnoringRevisions(c, a, b), compareRaftLogs(a.report, b.report),
 			state.OneIf(a.check.Verified)-state.OneIf(b.check.Verified),
 			state.OneIf(b.Volume.Unstartable)-state.OneIf(a.Volume.Unstartable),
 			state.OneIf(isVoterInOwnLog(a.report))-state.OneIf(isVoterInOwnLog(b.report)))
@@ -102,7 +103,7 @@ func bestFirst(c *state.Cluster, found []candidate) []candidate {
 	all := volumes
 	for _, a := range archives {
 		at := 0
-		for at < len(all) && cmp.Or(compareStanding(c, a, all[at]), cmp.Compare(a.Revision, all[at].Revision)) <= 0 {
+		for at < len(all) && cmp.Or(compareIgnoringRevisions(c, a, all[at]), cmp.Compare(a.Revision, all[at].Revision)) <= 0 {
 			at++
 		}
 		all = slices.Insert(all, at, a)
@@ -110,9 +111,10 @@ func bestFirst(c *state.Cluster, found []candidate) []candidate {
 	return all
 }
 
-// compareStanding is positive if a is better than b whatever their revisions are. Sources with the same cluster ID stay
-// together.
-func compareStanding(c *state.Cluster, a, b candidate) int {
+// compareIgnoringRevisions orders two recovery sources by what matters more than their revisions, such as whether they
+// are usable and which etcd cluster they come from. It is positive if a is better. Sources with the same cluster ID
+// stay together.
+func compareIgnoringRevisions(c *state.Cluster, a, b sourceCandidate) int {
 	return cmp.Or(
 		state.OneIf(a.Choosable())-state.OneIf(b.Choosable()),
 		state.OneIf(b.State == v1alpha1.SourceContradicted)-state.OneIf(a.State == v1alpha1.SourceContradicted),
@@ -123,8 +125,8 @@ func compareStanding(c *state.Cluster, a, b candidate) int {
 	)
 }
 
-// compareLogs is raft's own order of logs. It is positive if a is newer.
-func compareLogs(a, b podresult.DataReport) int {
+// compareRaftLogs is raft's own order of logs. It is positive if a is newer.
+func compareRaftLogs(a, b podresult.DataReport) int {
 	return cmp.Or(cmp.Compare(a.LastTerm, b.LastTerm), cmp.Compare(a.LastIndex, b.LastIndex))
 }
 
@@ -143,7 +145,7 @@ func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 	rival := func(s state.DataSource) bool {
 		return s.Revision > 0 && s.ClusterID != best.ClusterID && s.EndedBy == ""
 	}
-	own := best.ClusterID == loss.ClusterID || (best.Continued && !mayHaveLaterHistory(loss, best)) ||
+	own := best.ClusterID == loss.ClusterID || (best.Continued && !laterClusterMayExist(loss, best)) ||
 		(!c.Formed() && best.EndedBy == "" && !slices.ContainsFunc(loss.Sources, rival))
 	if best.State == v1alpha1.SourceGood && own {
 		return best.Name
@@ -151,8 +153,8 @@ func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 	return ""
 }
 
-// mayHaveLaterHistory reports whether a source that cannot be used now may be of a later cluster than the best source.
-func mayHaveLaterHistory(loss state.QuorumLoss, best state.DataSource) bool {
+// laterClusterMayExist reports whether a source that cannot be used now may be of a later cluster than the best source.
+func laterClusterMayExist(loss state.QuorumLoss, best state.DataSource) bool {
 	return slices.ContainsFunc(loss.Sources, func(s state.DataSource) bool {
 		return s.State != v1alpha1.SourceGood && s.State != v1alpha1.SourceEmpty && s.ClusterID != best.ClusterID &&
 			s.EndedBy == ""

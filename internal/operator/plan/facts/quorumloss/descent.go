@@ -8,19 +8,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// successor is an etcd cluster that has replaced another through a restore or recovery.
-type successor struct {
+// successorCluster is an etcd cluster that has replaced another through a restore or recovery.
+type successorCluster struct {
 	podresult.Descent
 	id uint64
 }
 
-// successorsOf returns the known successors, by the ID of the cluster that each replaced. The data of a successor
-// records that, and so outlasts a deleted namespace. The operator's records outlast that data.
-func successorsOf(c *state.Cluster, found []candidate) map[uint64]successor {
-	all := map[uint64]successor{}
+// successorClustersByID returns the known successors, by the ID of the cluster that each replaced. The data of a
+// successor records that, and so outlasts a deleted namespace. The operator's records outlast that data.
+func successorClustersByID(c *state.Cluster, found []sourceCandidate) map[uint64]successorCluster {
+	all := map[uint64]successorCluster{}
 	for _, f := range found {
 		if d := f.report.Descent; d.Replaces != 0 {
-			all[d.Replaces] = successor{d, f.ClusterID}
+			all[d.Replaces] = successorCluster{d, f.ClusterID}
 		}
 	}
 	for _, r := range c.Reseeds {
@@ -32,17 +32,17 @@ func successorsOf(c *state.Cluster, found []candidate) map[uint64]successor {
 			source := r.Loss.ChosenSource()
 			continued := !r.FetchesData() && source != nil && source.ClusterID == replaced
 			d := podresult.Descent{At: all[replaced].At, Recovered: continued}
-			all[replaced] = successor{d, records.ReseededLatch(c.Object, *r).ClusterID}
+			all[replaced] = successorCluster{d, records.ReseededLatch(c.Object, *r).ClusterID}
 		}
 	}
 	delete(all, c.Latch.ClusterID) // an attempt to replace it was canceled
 	return all
 }
 
-// traceDescent records when each source's etcd cluster began, and marks the sources whose cluster was later replaced by
-// a restore or recovery.
-func traceDescent(c *state.Cluster, found []candidate) {
-	all := successorsOf(c, found)
+// markReplacedClusters records when each source's etcd cluster began, and marks the sources whose cluster was later
+// replaced by a restore or recovery.
+func markReplacedClusters(c *state.Cluster, found []sourceCandidate) {
+	all := successorClustersByID(c, found)
 	for i := range found {
 		f := &found[i]
 		for _, other := range found {
@@ -54,7 +54,7 @@ func traceDescent(c *state.Cluster, found []candidate) {
 		if !ended || f.Revision == 0 {
 			continue
 		}
-		f.EndedBy = describeEnd(first.Descent)
+		f.EndedBy = describeRollbackOrRecovery(first.Descent)
 		last, recovered := f.ClusterID, true
 		for next, known := first, true; known && f.successors < len(all); next, known = all[next.id] {
 			last, recovered = next.id, recovered && next.Recovered
@@ -64,7 +64,7 @@ func traceDescent(c *state.Cluster, found []candidate) {
 	}
 }
 
-func describeEnd(d podresult.Descent) string {
+func describeRollbackOrRecovery(d podresult.Descent) string {
 	kind := "rollback"
 	if d.Recovered {
 		kind = "recovery"

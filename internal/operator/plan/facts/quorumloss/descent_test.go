@@ -11,32 +11,32 @@ import (
 
 func TestProposedSource_FollowsDescent(t *testing.T) {
 	const first, second, current = 1, 2, 3
-	good := func(name string, cluster uint64, revision int64, d podresult.Descent) candidate {
+	good := func(name string, cluster uint64, revision int64, d podresult.Descent) sourceCandidate {
 		r := podresult.DataReport{Descent: d}
 		r.Revision = revision
 		return newCandidate(name, cluster, r)
 	}
 	// A source without data of the cluster can still show where that came from.
-	trace := func(name string, cluster uint64, d podresult.Descent) candidate {
+	trace := func(name string, cluster uint64, d podresult.Descent) sourceCandidate {
 		return newCandidate(name, cluster, podresult.DataReport{Empty: true, Descent: d})
 	}
 	recovered := func(from uint64) podresult.Descent { return podresult.Descent{Replaces: from, Recovered: true} }
 	rolledBack := func(from uint64) podresult.Descent { return podresult.Descent{Replaces: from} }
 	old := good("old", first, 900, podresult.Descent{})
 	for name, row := range map[string]struct {
-		sources []candidate
+		sources []sourceCandidate
 		// recreated means that the cluster has not formed, as after its namespace was deleted.
 		recreated bool
 		want      string
 	}{
-		"descent beats revisions":        {sources: []candidate{old, good("new", second, 5, rolledBack(first))}, recreated: true, want: "new"},
-		"two unrelated clusters":         {sources: []candidate{old, good("new", second, 5, podresult.Descent{})}, recreated: true},
-		"another cluster":                {sources: []candidate{old}},
-		"data that a recovery continued": {sources: []candidate{old, trace("a", current, recovered(first))}, want: "old"},
-		"data that a rollback discarded": {sources: []candidate{old, trace("a", current, rolledBack(first))}},
-		"a rollback, then a recovery":    {sources: []candidate{old, trace("a", second, rolledBack(first)), trace("b", current, recovered(second))}},
-		"an unread source may be later":  {sources: []candidate{old, trace("a", current, recovered(first)), unknownCandidate("b", "timeout")}},
-		"records that form a cycle":      {sources: []candidate{good("a", first, 9, recovered(second)), good("b", second, 9, recovered(first))}},
+		"descent beats revisions":        {sources: []sourceCandidate{old, good("new", second, 5, rolledBack(first))}, recreated: true, want: "new"},
+		"two unrelated clusters":         {sources: []sourceCandidate{old, good("new", second, 5, podresult.Descent{})}, recreated: true},
+		"another cluster":                {sources: []sourceCandidate{old}},
+		"data that a recovery continued": {sources: []sourceCandidate{old, trace("a", current, recovered(first))}, want: "old"},
+		"data that a rollback discarded": {sources: []sourceCandidate{old, trace("a", current, rolledBack(first))}},
+		"a rollback, then a recovery":    {sources: []sourceCandidate{old, trace("a", second, rolledBack(first)), trace("b", current, recovered(second))}},
+		"an unread source may be later":  {sources: []sourceCandidate{old, trace("a", current, recovered(first)), unreadableCandidate("b", "timeout")}},
+		"records that form a cycle":      {sources: []sourceCandidate{good("a", first, 9, recovered(second)), good("b", second, 9, recovered(first))}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := statetest.Formed(3).Build()

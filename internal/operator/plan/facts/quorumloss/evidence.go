@@ -18,11 +18,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 )
 
-// judgeSources compares the members that still have data with the voters that the newest raft log names. If they are no
-// majority, it ranks all volumes and archives as sources for a recovery, and sets e.Loss.
-func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, reports map[uint64]podresult.DataReport) {
+// decideLossAndRankSources compares the members that still have data with the voters that the newest raft log names. If
+// they are no majority, it ranks all volumes and archives as sources for a recovery, and sets e.Loss.
+func (e *Examination) decideLossAndRankSources(
+	c *state.Cluster, left []state.Member, reports map[uint64]podresult.DataReport,
+) {
 	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID}
-	var found []candidate
+	var found []sourceCandidate
 	for _, m := range left {
 		r := reports[m.ID]
 		if r.IsUsable() && r.MemberID != 0 && (r.ClusterID != c.Latch.ClusterID || r.MemberID != m.ID) {
@@ -40,7 +42,7 @@ func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, report
 		return
 	}
 	found = append(found, unattachableCandidates(c)...)
-	found = append(found, e.retainedCandidates(c, len(loss.Survivors) == 0)...)
+	found = append(found, e.retainedPVCCandidates(c, len(loss.Survivors) == 0)...)
 	if len(e.Doubts) == 0 {
 		found = append(found, e.archiveCandidates(c)...)
 	}
@@ -48,22 +50,22 @@ func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, report
 		return
 	}
 	if c.IsNew() {
-		voters, names = unretainedVoters(c, found)
+		voters, names = votersWithoutRetainedPVC(c, found)
 	}
 	loss.Missing = missingVoters(c, loss, voters, names, reports)
-	loss.Sources = rankSources(c, withNamedBackup(c, found))
-	e.Loss = new(withEarlyConsent(c, records.WithSource(loss, proposedSource(c, loss))))
+	loss.Sources = rankSources(c, withBackupFromSpec(c, found))
+	e.Loss = new(withApprovalBeforeInspection(c, records.WithSource(loss, proposedSource(c, loss))))
 }
 
 // newestMembership returns the voters of the newest usable log, or else the members in the cluster's bootstrap record
 // (the latch), and all known member names.
-func newestMembership(c *state.Cluster, found []candidate) (voters []uint64, names map[uint64]string) {
+func newestMembership(c *state.Cluster, found []sourceCandidate) (voters []uint64, names map[uint64]string) {
 	voters, names = c.Latch.Launched, memberNames(c)
 	var newest *podresult.DataReport
 	for _, f := range found {
 		if r := f.report; r.IsUsable() && len(r.Voters) > 0 {
 			maps.Copy(names, r.Names)
-			if newest == nil || compareLogs(r, *newest) > 0 {
+			if newest == nil || compareRaftLogs(r, *newest) > 0 {
 				newest, voters = &r, r.Voters
 			}
 		}
@@ -71,8 +73,9 @@ func newestMembership(c *state.Cluster, found []candidate) (voters []uint64, nam
 	return voters, names
 }
 
-// unretainedVoters are the voters of an earlier cluster whose volumes were not brought back. They may run elsewhere.
-func unretainedVoters(c *state.Cluster, found []candidate) ([]uint64, map[uint64]string) {
+// votersWithoutRetainedPVC are the voters of an earlier cluster whose volumes were not brought back. They may run
+// elsewhere.
+func votersWithoutRetainedPVC(c *state.Cluster, found []sourceCandidate) ([]uint64, map[uint64]string) {
 	voters, names := newestMembership(c, found)
 	return slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool {
 		return slices.ContainsFunc(c.Retained, func(v state.Volume) bool { return v.MemberID == id })
@@ -81,8 +84,8 @@ func unretainedVoters(c *state.Cluster, found []candidate) ([]uint64, map[uint64
 
 // majorityMayStart reports whether enough voters can start again as themselves.
 // Invariant: a volume that could not be read proves no loss.
-func (e *Examination) majorityMayStart(found []candidate, voters []uint64) bool {
-	var good, unread []candidate
+func (e *Examination) majorityMayStart(found []sourceCandidate, voters []uint64) bool {
+	var good, unread []sourceCandidate
 	for _, f := range found {
 		switch v := f.Volume; {
 		case v.Rebound || v.Unstartable || !slices.Contains(voters, v.MemberID):
@@ -100,10 +103,10 @@ func (e *Examination) majorityMayStart(found []candidate, voters []uint64) bool 
 	return len(unread) >= lacking
 }
 
-// withEarlyConsent applies an approval in spec.recovery that was given for restored copies of the volumes, before the
-// copies could be inspected.
+// withApprovalBeforeInspection applies an approval in spec.recovery that was given for restored copies of the volumes,
+// before the copies could be inspected.
 // Invariant: the approval covers only the best of those volumes, and only if no other source may be better.
-func withEarlyConsent(c *state.Cluster, loss state.QuorumLoss) state.QuorumLoss {
+func withApprovalBeforeInspection(c *state.Cluster, loss state.QuorumLoss) state.QuorumLoss {
 	early, consent := loss, c.Object.Spec.Recovery
 	early.AnyVolume = true
 	early.ID = records.LossID(early)
@@ -132,8 +135,8 @@ func UninspectedLoss(c *state.Cluster) state.QuorumLoss {
 	return loss
 }
 
-// unusableData says why an inspection found that the cluster cannot continue from a volume.
-func unusableData(m state.Member, r podresult.DataReport) string {
+// whyDataUnusable says why an inspection found that the cluster cannot continue from a volume.
+func whyDataUnusable(m state.Member, r podresult.DataReport) string {
 	if r.Empty {
 		return "its PVC " + m.Volume.Name + " holds no data"
 	}
@@ -168,9 +171,9 @@ func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]p
 	entry := state.Missing{MemberID: id, Name: cmp.Or(name, metadata.FormatID(id))}
 	r, inspected := reports[id]
 	if m := c.MemberByID(id); m != nil {
-		entry.Node, entry.Why, entry.NoNode = m.NodeName(), health.WhyDataLost(c, *m), health.WhyLongWithoutNode(c, *m) != ""
+		entry.Node, entry.Why, entry.NoNode = m.NodeName(), health.WhyDataLost(c, *m), health.WhyNodeWaitExpired(c, *m) != ""
 		if inspected {
-			entry.Why, entry.Inspected = unusableData(*m, r), true
+			entry.Why, entry.Inspected = whyDataUnusable(*m, r), true
 		}
 		if inspected || (m.Volume != nil && m.Volume.WhyUnusable() == "") {
 			entry.Volume = m.Volume.Name

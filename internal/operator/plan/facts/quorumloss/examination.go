@@ -24,11 +24,11 @@ import (
 // volume, only decides when to check.
 func Examine(c *state.Cluster) Examination {
 	var e Examination
-	if c.Etcd.Listed && !c.Hibernated() && health.DependsOnRebound(c) {
+	if c.Etcd.Listed && !c.Hibernated() && health.QuorumNeedsRestoredPVs(c) {
 		return Examination{Loss: new(UninspectedLoss(c))}
 	}
 	left, suspected := remainingMembers(c)
-	if !suspected && !c.WouldIgnoreRetained() && !e.longWithoutLeader(c, left) {
+	if !suspected && !c.WouldIgnoreRetained() && !e.hasLongBeenLeaderless(c, left) {
 		return e
 	}
 	if len(c.Leftovers.Foreign) > 0 {
@@ -36,21 +36,21 @@ func Examine(c *state.Cluster) Examination {
 	}
 	reports := map[uint64]podresult.DataReport{}
 	for _, m := range left {
-		if r, found := e.reportOf(c, m); found {
+		if r, found := e.inspectMemberVolume(c, m); found {
 			reports[m.ID] = r
 		}
-		e.awaitCrashLoop(m)
+		e.waitToSeeIfCrashRepeats(m)
 	}
 	e.findPodsHoldingData(c)
 	if len(e.Doubts) == 0 {
-		e.judgeSources(c, left, reports)
+		e.decideLossAndRankSources(c, left, reports)
 	}
 	return e
 }
 
-// awaitCrashLoop waits until it is known whether a member that crashed on its data does so every time. The newest
-// usable data must not change while an administrator is reviewing the evidence.
-func (e *Examination) awaitCrashLoop(m state.Member) {
+// waitToSeeIfCrashRepeats waits until it is known whether a member that crashed on its data does so every time. The
+// newest usable data must not change while an administrator is reviewing the evidence.
+func (e *Examination) waitToSeeIfCrashRepeats(m state.Member) {
 	p := m.Pod
 	switch {
 	case p == nil || p.Terminating || p.Finished: // no kubelet restarts it
@@ -68,7 +68,7 @@ func (e *Examination) awaitCrashLoop(m state.Member) {
 // findPodsHoldingData finds Pods that hold data whose PVC was deleted after its finalizers were removed.
 func (e *Examination) findPodsHoldingData(c *state.Cluster) {
 	for _, p := range c.Leftovers.Pods {
-		if remedy.HoldsLostVolume(c, p) && !p.Terminating && !nodes.KnownToBeDown(c, p.Node) && !e.mayServeSoon(c, p) {
+		if remedy.PodHoldsDeletedPVC(c, p) && !p.Terminating && !nodes.KnownToBeDown(c, p.Node) && !e.mayServeSoon(c, p) {
 			e.addDoubtWithAdvice(reasons.SaveThenDeletePod, "only Pod %s holds its data, because its PVC was deleted", p.Name)
 		}
 	}
@@ -94,19 +94,20 @@ func remainingMembers(c *state.Cluster) (left []state.Member, suspected bool) {
 	if slices.ContainsFunc(usable, func(m state.Member) bool { return m.Pod != nil && m.Pod.Ready }) {
 		usable = unwiped // members that were just ready are probably only electing a leader
 	}
-	return left, mayBeTooFew(c, usable) || health.IsOutvoted(c, usable)
+	return left, mayLackMajority(c, usable) || health.OutvotedByUnmanagedVoters(c, usable)
 }
 
-// longWithoutLeader reports whether all remaining members are running but have had no leader for a long time. There may
-// be voters that the bootstrap record (the latch) does not list, if the record was lost and recreated from what
+// hasLongBeenLeaderless reports whether all remaining members are running but have had no leader for a long time. There
+// may be voters that the bootstrap record (the latch) does not list, if the record was lost and recreated from what
 // remained. A majority of ephemeral members only needs to reconnect, so the status must not advise deleting their Pods.
-func (e *Examination) longWithoutLeader(c *state.Cluster, left []state.Member) bool {
-	if len(left) == 0 || (c.Ephemeral() && len(left) >= quorum.Majority(knownVoters(c.Latch, c.Replicas()))) {
+func (e *Examination) hasLongBeenLeaderless(c *state.Cluster, left []state.Member) bool {
+	if len(left) == 0 || (c.Ephemeral() && len(left) >= quorum.Majority(recordedVoterCount(c.Latch, c.Replicas()))) {
 		return false
 	}
 	wait := time.Duration(0)
 	for _, m := range left {
-		if m.Pod == nil || m.Pod.NotReadySince.IsZero() || ((!c.Answers(m) || m.Probe.Leader != 0) && !waitsAlone(c, m)) {
+		if m.Pod == nil || m.Pod.NotReadySince.IsZero() ||
+			((!c.Answers(m) || m.Probe.Leader != 0) && !onlyMemberMayAwaitQuorum(c, m)) {
 			return false
 		}
 		wait = max(wait, member.RepairAfter(c.Object)-c.Now.Sub(m.Pod.NotReadySince))
@@ -115,26 +116,26 @@ func (e *Examination) longWithoutLeader(c *state.Cluster, left []state.Member) b
 	return wait <= 0
 }
 
-// waitsAlone reports whether the only member runs, and is silent for no known reason. That is how etcd waits for a
-// quorum after a restart, so its log may name a voter that was added by hand.
-func waitsAlone(c *state.Cluster, m state.Member) bool {
+// onlyMemberMayAwaitQuorum reports whether the only member runs, and is silent for no known reason. That is how etcd
+// waits for a quorum after a restart, so its log may name a voter that was added by hand.
+func onlyMemberMayAwaitQuorum(c *state.Cluster, m state.Member) bool {
 	return len(c.Members) == 1 && m.Pod.Running && !m.Pod.Terminating && !m.Probe.Answered && !m.Process.Hung() &&
 		!health.BusyWithDatabase(c, m) && nodes.DescribeIfDown(c, m.Pod.Node) == ""
 }
 
-// knownVoters is how many voters the cluster's bootstrap record (the latch) lists. A recreated record lists only the
-// members that remained, although there may have been as many as the spec asks for.
-func knownVoters(l *state.Latch, wanted int) int {
+// recordedVoterCount is how many voters the cluster's bootstrap record (the latch) lists. A recreated record lists only
+// the members that remained, although there may have been as many as the spec asks for.
+func recordedVoterCount(l *state.Latch, wanted int) int {
 	if recreatedLatch := l.LogSince == ""; recreatedLatch {
 		return max(len(l.Launched), l.Size, wanted)
 	}
 	return len(l.Launched)
 }
 
-// mayBeTooFew reports whether the remaining members may not be a majority. Until the logs are read, one of them may be
-// a learner, which means one survivor fewer out of one voter fewer. An ephemeral member's Pod is never recreated, so
+// mayLackMajority reports whether the remaining members may not be a majority. Until the logs are read, one of them may
+// be a learner, which means one survivor fewer out of one voter fewer. An ephemeral member's Pod is never recreated, so
 // its label shows whether it votes.
-func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
+func mayLackMajority(c *state.Cluster, left []state.Member) bool {
 	launched := len(c.Latch.Launched)
 	if !c.Ephemeral() {
 		return len(left) < launched && len(left) <= quorum.Majority(launched-1)
@@ -148,8 +149,9 @@ func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
 	return len(left)-learners < quorum.Majority(launched-learners)
 }
 
-// reportOf returns the inspection report for the member's volume. If there is no valid one, it requests an inspection.
-func (e *Examination) reportOf(c *state.Cluster, m state.Member) (podresult.DataReport, bool) {
+// inspectMemberVolume returns the inspection report for the member's volume. If there is no valid one, it requests an
+// inspection.
+func (e *Examination) inspectMemberVolume(c *state.Cluster, m state.Member) (podresult.DataReport, bool) {
 	if c.Ephemeral() {
 		e.addEphemeralDoubt(c, m)
 		return podresult.DataReport{}, false
@@ -159,22 +161,22 @@ func (e *Examination) reportOf(c *state.Cluster, m state.Member) (podresult.Data
 			state.Truncate(m.Pod.Waiting, state.MaxQuoted))
 		return podresult.DataReport{}, false
 	}
-	target := VolumeTarget(c, m.Name, *m.Volume, InspectionNode(c, m))
+	target := VolumeInspection(c, m.Name, *m.Volume, InspectionNode(c, m))
 	target.patient = true
 	switch p, i := m.Pod, inspectionOf(c, target.pod); {
 	case m.Volume.NeverBound(): // no Pod could mount it
 		return podresult.DataReport{Empty: true}, true
 	case i != nil:
 		target.outdated = target.outdated || ranAfterInspection(m, *i)
-		return e.readSource(c, target)
-	case c.OperatorImage == "" || shownUnknown(c, m.Name) != "":
-		return e.readSource(c, target)
+		return e.getOrRequestReport(c, target)
+	case c.OperatorImage == "" || whyStatusShowsUnknown(c, m.Name) != "":
+		return e.getOrRequestReport(c, target)
 	case p == nil && launch.WhyCannotStart(c, m) == "":
 		e.addDoubt("%s will be started first", m.Name)
 	case p != nil && p.Terminating:
 		e.addDoubt("the Pod of %s is being deleted", m.Name)
 	case p == nil || !e.mayServeSoon(c, *p):
-		return e.readSource(c, target)
+		return e.getOrRequestReport(c, target)
 	}
 	return podresult.DataReport{}, false
 }
@@ -195,7 +197,7 @@ func (e *Examination) addEphemeralDoubt(c *state.Cluster, m state.Member) {
 // mayServeSoon reports whether the member in the Pod may serve soon, and if so adds a doubt and schedules another
 // check.
 func (e *Examination) mayServeSoon(c *state.Cluster, p state.Pod) bool {
-	left := MayServeIn(c, p)
+	left := RemainingStartupTime(c, p)
 	if left > 0 {
 		e.Wake = max(left, e.Wake)
 		e.addDoubt("%s may start serving soon", p.Name)
@@ -203,11 +205,11 @@ func (e *Examination) mayServeSoon(c *state.Cluster, p state.Pod) bool {
 	return left > 0
 }
 
-// MayServeIn is how much longer a recently started or created Pod is given to start serving. A Pod whose etcd has
-// exited is inspected immediately, unless the data exists only in the Pod. Then only its own etcd can bring the data
-// back, and it gets a limited time to keep trying.
-func MayServeIn(c *state.Cluster, p state.Pod) time.Duration {
-	onlyThere := c.Ephemeral() || remedy.HoldsLostVolume(c, p)
+// RemainingStartupTime is how much longer a recently started or created Pod is given to start serving. A Pod whose etcd
+// has exited is inspected immediately, unless the data exists only in the Pod. Then only its own etcd can bring the
+// data back, and it gets a limited time to keep trying.
+func RemainingStartupTime(c *state.Cluster, p state.Pod) time.Duration {
+	onlyThere := c.Ephemeral() || remedy.PodHoldsDeletedPVC(c, p)
 	switch {
 	case onlyThere && p.Restarts >= health.CrashLoopRestarts && !p.NotReadySince.IsZero() &&
 		c.Now.Sub(p.NotReadySince) >= member.RepairAfter(c.Object):

@@ -12,9 +12,10 @@ import (
 
 // A history forks when members on restored volumes take writes, while an archive has other writes from after the copy.
 
-// findRival returns the best of the ranked sources on the other side of a fork from f, or an abandoned lineage.
-func findRival(f candidate, ranked []candidate) state.Rival {
-	if i := slices.IndexFunc(ranked, func(a candidate) bool { return a.Name == f.check.AbandonedIn }); i >= 0 {
+// findOtherSideOfFork returns the best of the ranked sources on the other side of a fork from f, or an abandoned
+// lineage.
+func findOtherSideOfFork(f sourceCandidate, ranked []sourceCandidate) state.Rival {
+	if i := slices.IndexFunc(ranked, func(a sourceCandidate) bool { return a.Name == f.check.AbandonedIn }); i >= 0 {
 		return state.Rival{Source: ranked[i].Name, Lineage: ranked[i].report.Abandoned}
 	}
 	for _, other := range ranked {
@@ -30,8 +31,10 @@ func findRival(f candidate, ranked []candidate) state.Rival {
 // mayHaveForked reports whether a restored volume may have writes that a good archive lacks: the archive ranks higher,
 // but no volume is known to share the archive's history. The volume has then been contradicted by other sources, or a
 // compaction prevents the comparison.
-func mayHaveForked(archive, volume candidate, all []candidate) bool {
-	confirms := func(f candidate) bool { return f.Volume != nil && slices.Contains(archive.check.Witnesses, f.Name) }
+func mayHaveForked(archive, volume sourceCandidate, all []sourceCandidate) bool {
+	confirms := func(f sourceCandidate) bool {
+		return f.Volume != nil && slices.Contains(archive.check.Witnesses, f.Name)
+	}
 	good := archive.Archive != nil && archive.State == v1alpha1.SourceGood
 	restored := volume.Volume != nil && volume.Volume.Rebound && volume.ClusterID == archive.ClusterID
 	outranked := volume.Revision < archive.Revision || volume.State == v1alpha1.SourceContradicted
@@ -52,8 +55,8 @@ func ForkAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
 	if s == nil || s.State != v1alpha1.SourceDisputed {
 		return reasons.NoAction
 	}
-	return reasons.ChooseHistory.With(s.Name, s.Rival, keepCommand(c, state.Rival{Source: s.Name}),
-		keepCommand(c, s.Rival))
+	return reasons.ChooseHistory.With(s.Name, s.Rival, commandToKeepForkSide(c, state.Rival{Source: s.Name}),
+		commandToKeepForkSide(c, s.Rival))
 }
 
 // describeFork is the part of a plan that says what each side of a fork loses, until a recovery has begun.
@@ -74,14 +77,14 @@ func describeFork(c *state.Cluster, loss state.QuorumLoss) []string {
 	return []string{
 		fmt.Sprintf("%s %s and %s each have writes that the other lacks. Choose one. You can copy keys from the other "+
 			"afterward.", fork, s.Name, s.Rival),
-		fmt.Sprintf(choice, s.Name, s.Rival, "", keepCommand(c, state.Rival{Source: s.Name})),
-		fmt.Sprintf(choice, s.Rival, s.Name, leased, keepCommand(c, s.Rival)),
+		fmt.Sprintf(choice, s.Name, s.Rival, "", commandToKeepForkSide(c, state.Rival{Source: s.Name})),
+		fmt.Sprintf(choice, s.Rival, s.Name, leased, commandToKeepForkSide(c, s.Rival)),
 	}
 }
 
-// keepCommand returns the command that continues the cluster from one side of a fork. A restore in place
+// commandToKeepForkSide returns the command that continues the cluster from one side of a fork. A restore in place
 // requires --leased-keys, because no member runs that could show the present lock holders.
-func keepCommand(c *state.Cluster, side state.Rival) string {
+func commandToKeepForkSide(c *state.Cluster, side state.Rival) string {
 	if side.Lineage != "" {
 		return fmt.Sprintf("kubectl quorate restore %s -n %s --in-place --archive %s --lineage %s --leased-keys drop",
 			c.Object.Name, c.Object.Namespace, strings.TrimPrefix(side.Source, state.ArchivePrefix),

@@ -56,24 +56,24 @@ type InspectionTarget struct {
 	outdated bool
 	// patient means that no plan is made while the Pod cannot run, because the quorum may depend on this volume.
 	patient bool
-	// fullNode is the result of FullNode for a volume.
+	// fullNode is the result of FullNodeProblem for a volume.
 	fullNode *reasons.Problem
 }
 
-// VolumeTarget returns the inspection of a PVC, on the node if one is given.
-func VolumeTarget(c *state.Cluster, source string, v state.Volume, node string) InspectionTarget {
+// VolumeInspection returns the inspection of a PVC, on the node if one is given.
+func VolumeInspection(c *state.Cluster, source string, v state.Volume, node string) InspectionTarget {
 	pod := jobs.InspectionPod(c, v.Name, v.UID, node)
 	archived := lastRevisions(c, func(i state.Inspection) bool { return i.Volume == "" })
 	i := inspectionOf(c, pod.Name)
 	return InspectionTarget{
 		source: source, what: "PVC " + v.Name, pod: pod.Name, Spec: jobs.HelperSpec(pod),
 		step:     steps.InspectVolume{Volume: v.Name, VolumeUID: v.UID, Node: node, Revisions: archived},
-		outdated: i != nil && (i.VolumeUID != v.UID || lacksHash(*i, archived)),
-		fullNode: FullNode(c, v),
+		outdated: i != nil && (i.VolumeUID != v.UID || lacksHashAtArchiveEnd(*i, archived)),
+		fullNode: FullNodeProblem(c, v),
 	}
 }
 
-func archiveTarget(c *state.Cluster, a state.ArchiveSource) InspectionTarget {
+func archiveInspection(c *state.Cluster, a state.ArchiveSource) InspectionTarget {
 	pod := jobs.ArchiveInspectionPod(c, a)
 	onVolumes := lastRevisions(c, func(i state.Inspection) bool { return i.Volume != "" })
 	i, spec := inspectionOf(c, pod.Name), jobs.HelperSpec(pod)
@@ -83,7 +83,7 @@ func archiveTarget(c *state.Cluster, a state.ArchiveSource) InspectionTarget {
 	}
 }
 
-// lastRevisions are the revisions at which the matching sources end.
+// lastRevisions returns the last etcd revision of each inspected volume or archive that matches.
 func lastRevisions(c *state.Cluster, matches func(state.Inspection) bool) []int64 {
 	var list []int64
 	for _, i := range c.Inspections {
@@ -95,9 +95,9 @@ func lastRevisions(c *state.Cluster, matches func(state.Inspection) bool) []int6
 	return list[max(0, len(list)-maxHashed):]
 }
 
-// lacksHash reports whether an archive ends among the volume's uncommitted revisions, where the two cannot be compared
-// yet. A deposed leader has other writes there than the ones that were acknowledged.
-func lacksHash(i state.Inspection, archived []int64) bool {
+// lacksHashAtArchiveEnd reports whether an archive ends among the volume's uncommitted revisions, where the two cannot
+// be compared yet. A deposed leader has other writes there than the ones that were acknowledged.
+func lacksHashAtArchiveEnd(i state.Inspection, archived []int64) bool {
 	return i.Report != nil && slices.ContainsFunc(archived, func(revision int64) bool {
 		_, hashed := i.Report.Hashes[revision]
 		return revision > i.Report.Committed() && revision <= i.Report.Revision && !hashed &&
@@ -112,9 +112,9 @@ func inspectionOf(c *state.Cluster, pod string) *state.Inspection {
 	return nil
 }
 
-// readSource returns the inspection report on a volume or archive. If there is no valid report, it requests an
+// getOrRequestReport returns the inspection report on a volume or archive. If there is no valid report, it requests an
 // inspection and adds a doubt.
-func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (podresult.DataReport, bool) {
+func (e *Examination) getOrRequestReport(c *state.Cluster, t InspectionTarget) (podresult.DataReport, bool) {
 	var progress string
 	switch i := inspectionOf(c, t.pod); {
 	case i == nil && c.OperatorImage == "":
@@ -123,12 +123,12 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (podresul
 		return podresult.DataReport{}, false
 	case i == nil:
 		e.ToInspect, progress = append(e.ToInspect, t.step), "will be inspected"
-	case t.outdated || e.MustRepeat(c, *i, t.Spec):
+	case t.outdated || e.MustRepeatInspection(c, *i, t.Spec):
 		e.StalePods, progress = append(e.StalePods, t.pod), "will be inspected again"
 	case i.Report != nil && !i.Terminating:
 		return *i.Report, true
-	case !t.patient && e.whyStalled(c, *i) != "":
-		return podresult.DataReport{Unknown: e.whyStalled(c, *i)}, true
+	case !t.patient && e.whyInspectionStalled(c, *i) != "":
+		return podresult.DataReport{Unknown: e.whyInspectionStalled(c, *i)}, true
 	case i.Evicted:
 		e.addDoubtWithAdvice(reasons.RaiseEphemeralStorage, "%s cannot be inspected (%s)", t.what,
 			state.Truncate(i.Waiting, state.MaxQuoted))
@@ -137,7 +137,7 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (podresul
 		waiting := state.Truncate(i.Waiting, state.MaxQuoted)
 		progress = "is being inspected (" + cmp.Or(waiting, "Pod "+i.Pod+" is running") + ")"
 	}
-	if why := shownUnknown(c, t.source); why != "" { // a retry does not take the plan away from the user
+	if why := whyStatusShowsUnknown(c, t.source); why != "" { // a retry does not take the plan away from the user
 		return podresult.DataReport{Unknown: why}, true
 	}
 	if p := t.fullNode; p != nil {
@@ -148,27 +148,27 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (podresul
 	return podresult.DataReport{}, false
 }
 
-// MustRepeat reports whether an inspection Pod must be replaced now: an earlier release made it, it found nothing
-// usable and its spec or Secret was corrected since, or it came to no result a while ago.
-func (e *Examination) MustRepeat(c *state.Cluster, i state.Inspection, spec string) bool {
+// MustRepeatInspection reports whether an inspection Pod must be replaced now: an earlier release made it, it found
+// nothing usable and its spec or Secret was corrected since, or it came to no result a while ago.
+func (e *Examination) MustRepeatInspection(c *state.Cluster, i state.Inspection, spec string) bool {
 	switch r := i.Report; {
 	case r != nil && r.IsUsable():
 		return r.Revision == 0
 	case i.Spec != spec, i.Problem != nil && i.Problem.Cause == reasons.SecretCreated:
 		return true
 	case i.Lacks != "":
-		return e.timeHasCome(c, i.Created.Add(nodes.AdmissionPause))
+		return e.isDueElseRequeue(c, i.Created.Add(nodes.AdmissionPause))
 	case r == nil:
-		return i.Finished && e.timeHasCome(c, i.Created.Add(HelperRetry))
+		return i.Finished && e.isDueElseRequeue(c, i.Created.Add(HelperRetry))
 	default:
-		return r.Unknown != "" && e.timeHasCome(c, i.Ended.Add(HelperRetry))
+		return r.Unknown != "" && e.isDueElseRequeue(c, i.Ended.Add(HelperRetry))
 	}
 }
 
-// whyStalled says why the plan no longer waits for an inspection; empty while it runs or may be about to.
-func (e *Examination) whyStalled(c *state.Cluster, i state.Inspection) string {
+// whyInspectionStalled says why the plan no longer waits for an inspection; empty while it runs or may be about to.
+func (e *Examination) whyInspectionStalled(c *state.Cluster, i state.Inspection) string {
 	switch {
-	case i.Terminating || i.Waiting == "" || (!i.Finished && !e.timeHasCome(c, i.Created.Add(UsualStartTime))):
+	case i.Terminating || i.Waiting == "" || (!i.Finished && !e.isDueElseRequeue(c, i.Created.Add(UsualStartTime))):
 		return ""
 	case i.Problem != nil:
 		return i.Problem.Message
@@ -177,14 +177,15 @@ func (e *Examination) whyStalled(c *state.Cluster, i state.Inspection) string {
 	}
 }
 
-// timeHasCome reports whether the time has come, and otherwise asks for a reconcile then.
-func (e *Examination) timeHasCome(c *state.Cluster, at time.Time) bool {
+// isDueElseRequeue reports whether the time at has been reached, and otherwise asks for a reconcile at that time.
+func (e *Examination) isDueElseRequeue(c *state.Cluster, at time.Time) bool {
 	e.Wake = max(at.Sub(c.Now), e.Wake)
 	return !c.Now.Before(at)
 }
 
-// shownUnknown is why the status lists the source as unknown; empty if it does not.
-func shownUnknown(c *state.Cluster, source string) string {
+// whyStatusShowsUnknown returns the reason for which status.quorumLoss.sources lists the volume or archive as Unknown;
+// empty if it is not listed so.
+func whyStatusShowsUnknown(c *state.Cluster, source string) string {
 	for _, s := range ptr.Deref(c.LastReport().QuorumLoss, v1alpha1.QuorumLossStatus{}).Sources {
 		if s.Name == source && s.State == v1alpha1.SourceUnknown {
 			return ptr.Deref(s.Reason, "")

@@ -15,7 +15,7 @@ func NoSourceProposed(loss state.QuorumLoss) bool { return len(loss.Sources) > 0
 
 // DescribePlan describes what the recovery does, in full sentences.
 func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
-	plan := append(describeFork(c, loss), sparePlan(c, loss)...)
+	plan := append(describeFork(c, loss), describeSpareVolumes(c, loss)...)
 	plan = append(plan, "All member Pods are stopped. No volume is deleted or changed: all PVCs are kept.")
 	if loss.Uninspected {
 		plan = append(plan, "The volumes are not checked yet. They are then compared with each other and with the "+
@@ -32,7 +32,7 @@ func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	} else {
 		plan = append(plan, fmt.Sprintf("If you approve the source %q, %s without data.", state.EmptySource,
 			"a cluster of "+state.Count(c.Replicas(), "member")+" starts"))
-		plan = append(plan, warnAboutOpenAliases(c)...)
+		plan = append(plan, warnAboutOpenServices(c)...)
 	}
 	switch {
 	case c.TLS != nil && c.TLS.Managed:
@@ -58,8 +58,8 @@ func describeReinspection(c *state.Cluster, loss state.QuorumLoss) []string {
 	return nil
 }
 
-// warnAboutOpenAliases warns about Services that the operator cannot close while an empty cluster forms.
-func warnAboutOpenAliases(c *state.Cluster) []string {
+// warnAboutOpenServices warns about Services that the operator cannot close while an empty cluster forms.
+func warnAboutOpenServices(c *state.Cluster) []string {
 	var names []string
 	for _, a := range c.Aliases {
 		if a.Foreign && a.Switch == "" {
@@ -73,8 +73,8 @@ func warnAboutOpenAliases(c *state.Cluster) []string {
 		"not create them and cannot close them: " + state.Abbreviate(names) + ". Stop their clients first."}
 }
 
-// WhatIsGivenUp says in a phrase what a recovery from the source gives up.
-func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
+// DescribeLostWrites says in a phrase which writes are lost by a recovery from this volume or archive.
+func DescribeLostWrites(loss state.QuorumLoss, s state.DataSource) string {
 	var written int64
 	for _, other := range loss.Sources {
 		if other.ClusterID == s.ClusterID {
@@ -101,8 +101,8 @@ func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
 	}
 }
 
-// MayBeLost says which data a recovery cannot bring back.
-func MayBeLost(loss state.QuorumLoss) string {
+// DescribePossibleDataLoss says which data a recovery cannot bring back.
+func DescribePossibleDataLoss(loss state.QuorumLoss) string {
 	s, buffered := loss.ChosenSource(), ""
 	if a := loss.BufferingArchive(); a != nil {
 		buffered = fmt.Sprintf(" The archiver of %s still holds writes up to revision %d that it has not uploaded: keep "+
@@ -117,7 +117,7 @@ func MayBeLost(loss state.QuorumLoss) string {
 	case s == nil:
 		return "everything: the cluster starts empty. If you have a backup elsewhere, restore it instead." + buffered
 	}
-	text := WhatIsGivenUp(loss, *s) + "." + buffered
+	text := DescribeLostWrites(loss, *s) + "." + buffered
 	if unread := loss.SourceNames(v1alpha1.SourceUnknown, v1alpha1.SourceDamaged); len(unread) > 0 {
 		text += " Later writes may be in " + state.Abbreviate(unread) + ", which could not be read."
 	}

@@ -12,10 +12,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
-// Obstacle says why the new cluster cannot take the data of a source, and the edit that removes that limit. Both are
-// empty if it can.
+// WhySourceDoesNotFit says why the recovered cluster cannot take the data of a volume or archive, and names the spec
+// edit that removes that limit. Both are empty if it can.
 // Invariant: a limit of the new cluster changes neither the state nor the rank of a source.
-func Obstacle(c *state.Cluster, s *state.DataSource) (why string, do reasons.Action) {
+func WhySourceDoesNotFit(c *state.Cluster, s *state.DataSource) (why string, do reasons.Action) {
 	if s == nil || s.Size == 0 {
 		return "", reasons.NoAction
 	}

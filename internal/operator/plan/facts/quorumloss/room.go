@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// FullNode returns the problem of a volume whose inspection does not fit on the only node where it can run; nil if it
-// does, or may. An inspection that bypasses the scheduler preempts nothing, and no autoscaler sees it.
-func FullNode(c *state.Cluster, v state.Volume) *reasons.Problem {
+// FullNodeProblem returns the problem of a volume whose inspection does not fit on the only node where it can run; nil
+// if it does, or may. An inspection that bypasses the scheduler preempts nothing, and no autoscaler sees it.
+func FullNodeProblem(c *state.Cluster, v state.Volume) *reasons.Problem {
 	pod := jobs.InspectionName(v.Name)
 	full := func(node, detail string) *reasons.Problem {
 		message := fmt.Sprintf("node %s has no room for the Pod that must inspect PVC %s there%s", node, v.Name, detail)
@@ -25,11 +25,11 @@ func FullNode(c *state.Cluster, v state.Volume) *reasons.Problem {
 	case i.Admitted || i.Report != nil || i.Waiting != "":
 		return nil
 	}
-	return reportedFullNode(c, v)
+	return lastFullNodeProblem(c, v)
 }
 
-// reportedFullNode keeps the problem in the status between two attempts, so that ActionRequired does not flap.
-func reportedFullNode(c *state.Cluster, v state.Volume) *reasons.Problem {
+// lastFullNodeProblem keeps the problem in the status between two attempts, so that ActionRequired does not flap.
+func lastFullNodeProblem(c *state.Cluster, v state.Volume) *reasons.Problem {
 	for _, p := range c.Remembered().FullNodes {
 		if p.MayBeAbout(v.Name) {
 			return &p

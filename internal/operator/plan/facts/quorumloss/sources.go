@@ -20,8 +20,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 )
 
-// candidate is a volume or archive that a recovery could start from, together with what its inspection found.
-type candidate struct {
+// sourceCandidate is a volume or archive that a recovery could start from, together with what its inspection found.
+type sourceCandidate struct {
 	state.DataSource
 	report podresult.DataReport
 	check  podresult.DataCheck
@@ -31,7 +31,7 @@ type candidate struct {
 	began time.Time
 }
 
-func newCandidate(name string, cluster uint64, r podresult.DataReport) candidate {
+func newCandidate(name string, cluster uint64, r podresult.DataReport) sourceCandidate {
 	s := state.DataSource{
 		Name: name, ClusterID: cluster,
 		Reason: state.Truncate(state.StripVarying(cmp.Or(r.Unknown, r.Problem, r.Incomplete)), state.MaxMessage),
@@ -47,14 +47,14 @@ func newCandidate(name string, cluster uint64, r podresult.DataReport) candidate
 		s.State, s.Content, s.Lineage, s.Time = v1alpha1.SourceGood, r.Content(), r.Lineage, r.Time.UTC()
 		s.Revision, s.Keys, s.Leased, s.Size, s.Minor = r.Revision, r.Keys, r.Leased, r.Size, r.Minor
 	}
-	return candidate{DataSource: s, report: r}
+	return sourceCandidate{DataSource: s, report: r}
 }
 
-func unknownCandidate(name, why string) candidate {
+func unreadableCandidate(name, why string) sourceCandidate {
 	return newCandidate(name, 0, podresult.DataReport{Unknown: why})
 }
 
-func volumeCandidate(s state.Survivor, cluster uint64, r podresult.DataReport) candidate {
+func volumeCandidate(s state.Survivor, cluster uint64, r podresult.DataReport) sourceCandidate {
 	found := newCandidate(s.Name, cluster, r)
 	found.Volume = &s
 	return found
@@ -71,11 +71,11 @@ func newSurvivor(c *state.Cluster, m state.Member, r podresult.DataReport) state
 }
 
 // unattachableCandidates are the members' volumes that exist, but that no Pod can read.
-func unattachableCandidates(c *state.Cluster) []candidate {
-	var found []candidate
+func unattachableCandidates(c *state.Cluster) []sourceCandidate {
+	var found []sourceCandidate
 	for _, m := range c.Members {
-		if health.WhyLongWithoutNode(c, m) != "" {
-			found = append(found, unknownCandidate(m.Volume.Name, "no node can attach the volume"))
+		if health.WhyNodeWaitExpired(c, m) != "" {
+			found = append(found, unreadableCandidate(m.Volume.Name, "no node can attach the volume"))
 		}
 	}
 	return found
@@ -83,31 +83,31 @@ func unattachableCandidates(c *state.Cluster) []candidate {
 
 const needsVolumes = "it was not read, because only a cluster with volumes can start from existing data"
 
-// retainedCandidates inspects the PVCs that belong to no member. The PVCs of removed members are included only if
+// retainedPVCCandidates inspects the PVCs that belong to no member. The PVCs of removed members are included only if
 // lastResort is set.
-func (e *Examination) retainedCandidates(c *state.Cluster, lastResort bool) []candidate {
-	var found []candidate
+func (e *Examination) retainedPVCCandidates(c *state.Cluster, lastResort bool) []sourceCandidate {
+	var found []sourceCandidate
 	for _, v := range c.Retained {
 		switch {
 		case v.Retired && !lastResort:
 		case c.Ephemeral():
-			found = append(found, unknownCandidate(v.Name, needsVolumes))
+			found = append(found, unreadableCandidate(v.Name, needsVolumes))
 		default:
-			if r, known := e.readSource(c, VolumeTarget(c, v.Name, v, "")); known {
-				found = append(found, retainedCandidate(c, v, r))
+			if r, known := e.getOrRequestReport(c, VolumeInspection(c, v.Name, v, "")); known {
+				found = append(found, retainedPVCCandidate(c, v, r))
 			}
 		}
 	}
 	return found
 }
 
-func retainedCandidate(c *state.Cluster, v state.Volume, r podresult.DataReport) candidate {
+func retainedPVCCandidate(c *state.Cluster, v state.Volume, r podresult.DataReport) sourceCandidate {
 	if v.Version == "" && r.Minor != "" && r.Minor != releases.Minor(versions.ForNewCluster(c)) {
 		// The data decides, not the operator's current default.
 		v.Version = releases.Of(r.Minor)
 		anyRelease := member.DefaultVersion(c.Object, c.ImageRepository) == releases.Default // unlike with a mirror
 		if v.Version == "" || c.Object.Spec.Version != nil || !anyRelease {
-			return unknownCandidate(v.Name, "its data needs a release of etcd "+r.Minor+" in spec.version")
+			return unreadableCandidate(v.Name, "its data needs a release of etcd "+r.Minor+" in spec.version")
 		}
 	}
 	cluster := cmp.Or(r.ClusterID, v.ClusterID)
@@ -127,12 +127,12 @@ const notUploaded = "its archiver holds writes that are not uploaded yet, so kee
 
 // archiveCandidates inspects the archives. Archives are read after the volumes, so that they can be compared at the
 // volumes' revisions.
-func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
-	var found []candidate
+func (e *Examination) archiveCandidates(c *state.Cluster) []sourceCandidate {
+	var found []sourceCandidate
 	for _, a := range c.ArchiveSources {
 		if c.Ephemeral() {
-			found = append(found, unknownCandidate(state.ArchivePrefix+a.Name, needsVolumes))
-		} else if r, known := e.readSource(c, archiveTarget(c, a)); known {
+			found = append(found, unreadableCandidate(state.ArchivePrefix+a.Name, needsVolumes))
+		} else if r, known := e.getOrRequestReport(c, archiveInspection(c, a)); known {
 			archive := newCandidate(state.ArchivePrefix+a.Name, r.ClusterID, r)
 			archive.Archive, archive.Reached = &a.Location, r.Reached
 			if a.Received > max(a.Stored, r.Revision) {
@@ -149,17 +149,18 @@ func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
 	}
 	for _, name := range slices.Compact(expected) {
 		if name != "" && c.Archives[name] == "" {
-			found = append(found, unknownCandidate(state.ArchivePrefix+name, "the EtcdArchive does not exist"))
+			found = append(found, unreadableCandidate(state.ArchivePrefix+name, "the EtcdArchive does not exist"))
 		}
 	}
 	return found
 }
 
-// withNamedBackup keeps the plan from proposing an empty start while spec.restore names a backup.
-func withNamedBackup(c *state.Cluster, found []candidate) []candidate {
-	if !c.Formed() || !c.WantsRestore() || slices.ContainsFunc(found, func(f candidate) bool { return !f.report.Empty }) {
+// withBackupFromSpec keeps the plan from proposing an empty start while spec.restore names a backup.
+func withBackupFromSpec(c *state.Cluster, found []sourceCandidate) []sourceCandidate {
+	if !c.Formed() || !c.WantsRestore() ||
+		slices.ContainsFunc(found, func(f sourceCandidate) bool { return !f.report.Empty }) {
 		return found
 	}
-	return append(found, unknownCandidate(state.RestoreArchive,
+	return append(found, unreadableCandidate(state.RestoreArchive,
 		"to restore its backup, set spec.restore.replaces to "+metadata.FormatID(c.Latch.ClusterID)))
 }

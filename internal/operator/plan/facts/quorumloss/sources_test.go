@@ -28,7 +28,7 @@ func TestRetainedCandidate_KeepsMinorOfItsData(t *testing.T) {
 			c := statetest.Bootstrap(3).Build()
 			c.Object.Spec, c.Latch.Version = row.spec, releases.Etcd37
 			got := ""
-			if found := retainedCandidate(c, state.Volume{Name: "demo-0-a"}, podresult.DataReport{Minor: row.minor}); found.Volume != nil {
+			if found := retainedPVCCandidate(c, state.Volume{Name: "demo-0-a"}, podresult.DataReport{Minor: row.minor}); found.Volume != nil {
 				got = found.Volume.Version
 			}
 			if got != row.want {

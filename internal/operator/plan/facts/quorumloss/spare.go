@@ -19,7 +19,7 @@ func SpareVolumesNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, m
 	if !c.Supplies[class].Static {
 		return "", false
 	}
-	if larger := sizing.ForSource(c, loss.ChosenSource()); larger > 0 {
+	if larger := sizing.RecoveryVolumeSize(c, loss.ChosenSource()); larger > 0 {
 		size = *resource.NewQuantity(larger, resource.BinarySI)
 	}
 	count, where := 1, ""
@@ -36,8 +36,8 @@ func SpareVolumesNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, m
 		&size, where), certain && c.Supplies[class].CountFitting(size.Value(), nodes...) < count
 }
 
-// sparePlan is the part of a recovery's plan that is about statically provisioned PersistentVolumes.
-func sparePlan(c *state.Cluster, loss state.QuorumLoss) []string {
+// describeSpareVolumes is the part of a recovery's plan that is about statically provisioned PersistentVolumes.
+func describeSpareVolumes(c *state.Cluster, loss state.QuorumLoss) []string {
 	const others = " Each member that joins later needs a free PersistentVolume, too."
 	switch need, missing := SpareVolumesNeeded(c, loss); {
 	case need == "", c.ActiveReseed().Kind() == state.KindQuorumLoss:

@@ -23,9 +23,9 @@ import (
 // RemoveClusterLabel says how to hide a PVC from the operator without losing its data.
 const RemoveClusterLabel = "remove the label " + metadata.LabelCluster + " from"
 
-// HoldsLostVolume reports whether the Pod is all that remains of a member's data, because the finalizers were removed
-// from its PVC. If etcd's member list is known, a Pod without a member belongs to one that was removed.
-func HoldsLostVolume(c *state.Cluster, p state.Pod) bool {
+// PodHoldsDeletedPVC reports whether the Pod is all that remains of a member's data, because the finalizers were
+// removed from its PVC. If etcd's member list is known, a Pod without a member belongs to one that was removed.
+func PodHoldsDeletedPVC(c *state.Cluster, p state.Pod) bool {
 	return !c.Etcd.Listed && c.MemberByID(p.MemberID) == nil && p.Volume != "" && p.Node != "" && !p.Finished &&
 		(c.Latch == nil || slices.Contains(c.Latch.Launched, p.MemberID))
 }
@@ -35,45 +35,47 @@ func HoldsLostVolume(c *state.Cluster, p state.Pod) bool {
 func ReplacementAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	unusable := m.Volume != nil && m.Volume.Retired
 	alone := c.VoterCount() == 1 && m.Health != state.Healthy
-	remade := templates.NeedsNewPod(c, m) && !c.DataDiffers() // while data differs, this member's may be the correct one
-	stuck := unusable || remade || health.LostByRestart(c, m) || nodes.WhyStranded(c, m) != ""
+	// While the members' data differs, this member's data may be the correct copy.
+	remade := templates.CrashFixNeedsNewPod(c, m) && !c.DataDiffers()
+	stuck := unusable || remade || health.NeedsRestartThatLosesData(c, m) || nodes.WhyNoNodeForVolume(c, m) != ""
 	if !stuck || alone || m.Rebound() || !c.Etcd.Listed || health.ReplacementRequested(c, m) {
 		return reasons.NoAction
 	}
 	if !unusable && awaitsUncordon(c, m) {
-		return reasons.UncordonOrReplace.With(m.NodeName(), RequestReplacement(c, m))
+		return reasons.UncordonOrReplace.With(m.NodeName(), ReplaceCommand(c, m))
 	}
-	return reasons.ReplaceMember.With(RequestReplacement(c, m))
+	return reasons.ReplaceMember.With(ReplaceCommand(c, m))
 }
 
 // awaitsUncordon reports whether an evicted member can only start on its former node, which is cordoned.
 func awaitsUncordon(c *state.Cluster, m state.Member) bool {
-	return nodes.WhyStranded(c, m) != "" && !m.Volume.PV.Excluded && c.Nodes[m.NodeName()].Unschedulable
+	return nodes.WhyNoNodeForVolume(c, m) != "" && !m.Volume.PV.Excluded && c.Nodes[m.NodeName()].Unschedulable
 }
 
-// RequestReplacement is the command that requests the replacement of the member.
-func RequestReplacement(c *state.Cluster, m state.Member) string {
+// ReplaceCommand is the command that requests the replacement of the member.
+func ReplaceCommand(c *state.Cluster, m state.Member) string {
 	return fmt.Sprintf("kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s",
 		c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationReplaceMember, metadata.FormatID(m.ID))
 }
 
-// RequestReplacementWithPlugin is the kubectl quorate command that requests the replacement of the member.
-func RequestReplacementWithPlugin(c *state.Cluster, m state.Member) string {
+// ReplacePluginCommand is the kubectl quorate command that requests the replacement of the member.
+func ReplacePluginCommand(c *state.Cluster, m state.Member) string {
 	return fmt.Sprintf("kubectl quorate replace %s %s -n %s", c.Object.Name, m.Name, c.Object.Namespace)
 }
 
 // mountTime is how long a Pod may wait for a node, its volumes and its image before the status says where to look.
 const mountTime = 2 * time.Minute
 
-// WaitsLong reports whether the Pod has been waiting for a node, its volumes or its image for at least mountTime.
-func WaitsLong(c *state.Cluster, p *state.Pod) bool {
+// PodStartIsOverdue reports whether the Pod has been waiting for a node, its volumes or its image for at least
+// mountTime.
+func PodStartIsOverdue(c *state.Cluster, p *state.Pod) bool {
 	return p != nil && !p.Running && c.Now.Sub(p.AwaitedSince()) >= mountTime && c.Now.Sub(p.NotReadySince) >= mountTime
 }
 
 // PodEventsAdvice points to the Pod's events, the only place where Kubernetes says why a node does not create its
 // containers. For example, the directory of a local volume may be missing.
 func PodEventsAdvice(c *state.Cluster, m state.Member) reasons.Action {
-	if !WaitsLong(c, m.Pod) || m.Pod.Waiting != "ContainerCreating" || m.Pod.Node == "" {
+	if !PodStartIsOverdue(c, m.Pod) || m.Pod.Waiting != "ContainerCreating" || m.Pod.Node == "" {
 		return reasons.NoAction
 	}
 	if n, known := c.Nodes[m.Pod.Node]; known && !n.Ready {
@@ -98,11 +100,11 @@ func SaveDataAdvice(c *state.Cluster, p state.Pod) reasons.Action {
 	return reasons.SaveThenDeletePod
 }
 
-// ListByBootstrap lists the members' volumes, or Pods, by the bootstrap from which they come.
-func ListByBootstrap(c *state.Cluster) string {
+// DescribeVolumesByBootstrap lists the members' volumes, or Pods, by the bootstrap from which they come.
+func DescribeVolumesByBootstrap(c *state.Cluster) string {
 	names := map[string][]string{}
 	for _, m := range c.Members {
-		token := health.OriginOf(m).Token
+		token := health.BootstrapOriginOf(m).Token
 		names[token] = append(names[token], cmp.Or(m.VolumeName(), m.Name))
 	}
 	var groups []string
@@ -112,8 +114,8 @@ func ListByBootstrap(c *state.Cluster) string {
 	return strings.Join(groups, " / ")
 }
 
-// SlowAdvice is what to do about a slow member.
-func SlowAdvice(c *state.Cluster, m state.Member) reasons.Action {
+// SlowMemberAdvice is what to do about a slow member.
+func SlowMemberAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	top := "To see which clients cause load, run kubectl quorate top " + c.Object.Name + " -n " + c.Object.Namespace
 	switch s := m.Slowness; {
 	case s.Cause == v1alpha1.SlowCPU:
@@ -123,8 +125,8 @@ func SlowAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	case !s.Outlier:
 		return reasons.RaiseHeartbeat.With(top)
 	case s.Cause == v1alpha1.SlowDisk:
-		return reasons.CheckSlowDisk.With(m.NodeName(), RequestReplacementWithPlugin(c, m))
+		return reasons.CheckSlowDisk.With(m.NodeName(), ReplacePluginCommand(c, m))
 	default:
-		return reasons.CheckSlowNetwork.With(m.NodeName(), RequestReplacementWithPlugin(c, m))
+		return reasons.CheckSlowNetwork.With(m.NodeName(), ReplacePluginCommand(c, m))
 	}
 }

@@ -20,9 +20,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 )
 
-// MostPromising is the most promising action for a cluster whose problem has no known cause; empty when no Pod stands
-// out.
-func MostPromising(c *state.Cluster) reasons.Action {
+// MostPromisingAction is the most promising action for a cluster whose problem has no known cause; empty when no Pod
+// stands out.
+func MostPromisingAction(c *state.Cluster) reasons.Action {
 	_, do := Diagnose(c)
 	return do
 }
@@ -34,7 +34,7 @@ func Diagnose(c *state.Cluster) (shown string, do reasons.Action) {
 	if ptr.Deref(c.Object.Spec.Paused, false) {
 		return "", reasons.ResumeCluster.With(name)
 	}
-	if health.IsOutvoted(c, c.Members) {
+	if health.OutvotedByUnmanagedVoters(c, c.Members) {
 		return "", health.OutvotedAdvice(c)
 	}
 	for _, p := range c.Pods() {
@@ -58,7 +58,7 @@ func Diagnose(c *state.Cluster) (shown string, do reasons.Action) {
 // one that has restarted does not even answer.
 func suspicionRank(c *state.Cluster, m state.Member) int {
 	switch p := m.Pod; {
-	case JoinsInOutage(c, m):
+	case IsLearnerDuringOutage(c, m):
 		return -1
 	case p != nil && (m.Process.Hung() || nodes.DescribeIfDown(c, p.Node) != ""):
 		return 3
@@ -69,10 +69,10 @@ func suspicionRank(c *state.Cluster, m state.Member) int {
 	}
 }
 
-// JoinsInOutage reports whether the member is a learner of a cluster that does not serve. etcd lists no learners then,
-// but a member that was added after the bootstrap gets no vote before it has run. Whatever is wrong with such a member,
-// it has not caused the outage.
-func JoinsInOutage(c *state.Cluster, m state.Member) bool {
+// IsLearnerDuringOutage reports whether the member is a learner of a cluster that does not serve. etcd lists no
+// learners then, but a member that was added after the bootstrap gets no vote before it has run. Whatever is wrong with
+// such a member, it has not caused the outage.
+func IsLearnerDuringOutage(c *state.Cluster, m state.Member) bool {
 	if !c.Formed() || c.Etcd.Serving || !m.NeverAnswered() || health.DataMissing(c, m) {
 		return false
 	}
@@ -104,12 +104,12 @@ func memberAdvice(c *state.Cluster, m state.Member) reasons.Action {
 		return reasons.NoAction // a normal stop
 	case !p.Running && !p.Terminating, m.Health == state.Healthy:
 		return reasons.DescribePod.With(kubectl, m.Name)
-	case traffic.SlownessExplains(m) && !health.ReplacementRequested(c, m):
-		return SlowAdvice(c, m)
+	case traffic.IsDownFromSlowness(m) && !health.ReplacementRequested(c, m):
+		return SlowMemberAdvice(c, m)
 	case health.BusyWithDatabase(c, m):
 		return reasons.CheckLoadingMember.With(p.Node, logs)
 	case MayReplace(c, m), neverJoined(c, m):
-		return reasons.CheckMemberDiskAndNetwork.With(p.Node, RequestReplacement(c, m))
+		return reasons.CheckMemberDiskAndNetwork.With(p.Node, ReplaceCommand(c, m))
 	case p.Terminating:
 		return reasons.CheckHungDisk.With(p.Node)
 	case p.Ready:
@@ -127,7 +127,7 @@ func RestartAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	case SurvivesPodDeletion(c, m):
 		return reasons.RestartPod.With(c.Object.Namespace, m.Name)
 	case MayReplace(c, m):
-		return reasons.ReplaceRedundantMember.With(RequestReplacement(c, m))
+		return reasons.ReplaceRedundantMember.With(ReplaceCommand(c, m))
 	default:
 		return reasons.RestartContainer.With(m.Pod.Node, container)
 	}
@@ -135,7 +135,7 @@ func RestartAdvice(c *state.Cluster, m state.Member) reasons.Action {
 
 // SurvivesPodDeletion reports whether the member would start again with its data in a new Pod.
 func SurvivesPodDeletion(c *state.Cluster, m state.Member) bool {
-	return !c.Ephemeral() && health.WhyEndangered(c, m) == "" && WhyWouldNotReturn(c, m) == ""
+	return !c.Ephemeral() && health.WhyLostIfPodStops(c, m) == "" && WhyWouldNotReturn(c, m) == ""
 }
 
 // MayReplace reports whether a request to replace the member would be carried out now.
@@ -161,7 +161,7 @@ func WhyWouldNotReturn(c *state.Cluster, m state.Member) string {
 // MajorityDown reports whether so many voters are down for a known cause that neither an election nor a restart can
 // restore the quorum. Lost data is not such a cause: it leads to a recovery plan.
 func MajorityDown(c *state.Cluster) bool {
-	voters := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return JoinsInOutage(c, m) })
+	voters := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return IsLearnerDuringOutage(c, m) })
 	mayServe := 0
 	for _, m := range voters {
 		n, known := c.Nodes[m.NodeName()]

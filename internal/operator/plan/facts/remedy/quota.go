@@ -20,8 +20,8 @@ func ExplainVolumeQuota(c *state.Cluster, p reasons.Problem) reasons.Problem {
 	var lacking, limits []string
 	for _, r := range p.Quota.Exceeded {
 		need := r.Used + int64(count)*r.Requested
-		lacking = append(lacking, r.Name+"="+formatAmount(r, need-r.Limit))
-		limits = append(limits, fmt.Sprintf("%q:%q", r.Name, formatAmount(r, need)))
+		lacking = append(lacking, r.Name+"="+formatQuotaQuantity(r, need-r.Limit))
+		limits = append(limits, fmt.Sprintf("%q:%q", r.Name, formatQuotaQuantity(r, need)))
 	}
 	shortage, raise := "", reasons.QuotaExceeded.Action
 	if len(lacking) > 0 {
@@ -29,10 +29,10 @@ func ExplainVolumeQuota(c *state.Cluster, p reasons.Problem) reasons.Problem {
 		raise = reasons.RaiseQuota.With(c.Object.Namespace, p.Quota.Name, strings.Join(limits, ","))
 	}
 	hasVolume := func(m state.Member) bool { return m.Volume != nil }
-	if slices.ContainsFunc(p.Quota.Exceeded, countsBytes) && slices.ContainsFunc(c.Members, hasVolume) {
+	if slices.ContainsFunc(p.Quota.Exceeded, isStorageSizeQuota) && slices.ContainsFunc(c.Members, hasVolume) {
 		shortage += ". Existing PVCs do not shrink: a lower spec.storage.size replaces them, which needs more quota first"
 	}
-	return p.Then(reasons.Join(shortage, formerVolumesInQuota(c))).Do(cmp.Or(freeQuotaAdvice(c), raise))
+	return p.Then(reasons.Join(shortage, describeOldPVCsUsingQuota(c))).Do(cmp.Or(freeQuotaAdvice(c), raise))
 }
 
 // countVolumesToCreate is how many PVCs the cluster needs until it matches its spec, including the refused one. The
@@ -53,20 +53,22 @@ func countVolumesToCreate(c *state.Cluster) int {
 	return max(count, 1)
 }
 
-// countsBytes distinguishes storage, in total or for one StorageClass, from the number of PVCs.
-func countsBytes(r reasons.ResourceUse) bool { return strings.HasSuffix(r.Name, "requests.storage") }
+// isStorageSizeQuota distinguishes storage, in total or for one StorageClass, from the number of PVCs.
+func isStorageSizeQuota(r reasons.ResourceUse) bool {
+	return strings.HasSuffix(r.Name, "requests.storage")
+}
 
-func formatAmount(r reasons.ResourceUse, amount int64) string {
-	if !countsBytes(r) {
+func formatQuotaQuantity(r reasons.ResourceUse, amount int64) string {
+	if !isStorageSizeQuota(r) {
 		return fmt.Sprint(amount)
 	}
 	const mib = 1 << 20
 	return resource.NewQuantity((amount+mib-1)/mib*mib, resource.BinarySI).String()
 }
 
-// formerVolumesInQuota names the PVCs of replaced clusters. They may hold data that the cluster lacks, so no advice
-// deletes them.
-func formerVolumesInQuota(c *state.Cluster) string {
+// describeOldPVCsUsingQuota names the PVCs of replaced clusters. They may hold data that the cluster lacks, so no
+// advice deletes them.
+func describeOldPVCsUsingQuota(c *state.Cluster) string {
 	var names []string
 	for _, v := range c.Leftovers.Volumes {
 		if !v.Terminating && c.Latch != nil && state.BaseToken(v.Token) != state.BaseToken(c.Latch.Token) {

@@ -16,7 +16,7 @@ func DescribeOrigin(r *state.Reseed, now time.Time) string {
 	if r == nil || r.Empty() {
 		return "started empty" + at
 	}
-	verb, source := sourceOf(r)
+	verb, source := describeDataSource(r)
 	began := verb + at + " from " + source
 	switch report := ptr.Deref(r.SeedPod, state.SeedPod{}).Report; {
 	case report == nil: // the Pod was deleted, and it may have found no backup
@@ -30,7 +30,7 @@ func DescribeOrigin(r *state.Reseed, now time.Time) string {
 	}
 }
 
-func sourceOf(r *state.Reseed) (verb, source string) {
+func describeDataSource(r *state.Reseed) (verb, source string) {
 	switch chosen := r.Loss.ChosenSource(); {
 	case chosen != nil && chosen.Volume != nil:
 		return "recovered", "PVC " + chosen.Volume.Volume

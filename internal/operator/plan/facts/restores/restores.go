@@ -22,12 +22,12 @@ func Pending(c *state.Cluster) bool {
 	case r != nil:
 		return r.FetchesData() && !r.Seeded()
 	default:
-		return c.Restore != nil && !c.RestoreHasBegun() && HasConsent(c)
+		return c.Restore != nil && !c.RestoreHasBegun() && IsApproved(c)
 	}
 }
 
-// HasConsent reports whether spec.restore.replaces names this cluster.
-func HasConsent(c *state.Cluster) bool {
+// IsApproved reports whether spec.restore.replaces names this cluster.
+func IsApproved(c *state.Cluster) bool {
 	return ptr.Deref(c.Restore.Asked.Replaces, "") == metadata.FormatID(c.Latch.ClusterID)
 }
 
@@ -41,9 +41,9 @@ func StopsMembers(c *state.Cluster) bool {
 // as down.
 const firstStartTime = time.Minute
 
-// FirstStart returns the condition reason and message for a cluster that has just switched to restored or copied data
-// that is not served yet. The reason is empty for any other cluster.
-func FirstStart(c *state.Cluster) (reason, message string) {
+// FirstStartCondition returns the condition reason and message for a cluster that has just switched to restored or
+// copied data that is not served yet. The reason is empty for any other cluster.
+func FirstStartCondition(c *state.Cluster) (reason, message string) {
 	if c.Latch == nil || c.Etcd.Serving || c.Now.Sub(c.Latch.Since) >= firstStartTime {
 		return "", ""
 	}

@@ -4,9 +4,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// ResumesFrom describes the volumes, such as "3 retained volumes", from which a recreated EtcdCluster resumes. It is
-// empty once the cluster has served, and for any other cluster.
-func ResumesFrom(c *state.Cluster) string {
+// DescribeResumedVolumes describes the volumes, such as "3 retained volumes", from which a recreated EtcdCluster
+// resumes. It is empty once the cluster has served, and for any other cluster.
+func DescribeResumedVolumes(c *state.Cluster) string {
 	if !c.Formed() || c.Etcd.Serving || c.LastReport().HasEndpoints ||
 		!c.Latch.Since.Before(c.Object.CreationTimestamp.Time) {
 		return ""

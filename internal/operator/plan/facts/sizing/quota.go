@@ -27,11 +27,11 @@ func StartingQuota(c *state.Cluster) int64 {
 	if member.DerivesQuota(c.Object) && !c.Ephemeral() {
 		return quota
 	}
-	if QuotaAheadOfVolumes(c, quota) {
+	if QuotaExceedsVolumes(c, quota) {
 		return SmallestVolumeSize(c)
 	}
 	given := quota
-	if len(TooLargeForQuota(c, quota)) > 0 {
+	if len(MembersTooLargeForQuota(c, quota)) > 0 {
 		for _, m := range c.Members {
 			given = max(given, m.Quota())
 		}
@@ -39,15 +39,15 @@ func StartingQuota(c *state.Cluster) int64 {
 	return given
 }
 
-// QuotaAheadOfVolumes reports whether the volumes are too small for the quota that the spec names.
-func QuotaAheadOfVolumes(c *state.Cluster, quota int64) bool {
+// QuotaExceedsVolumes reports whether the volumes are too small for the quota that the spec names.
+func QuotaExceedsVolumes(c *state.Cluster, quota int64) bool {
 	return !c.Ephemeral() && !member.DerivesQuota(c.Object) && quota > SmallestVolumeSize(c)
 }
 
-// TooLargeForQuota are the members whose database file uses too much of the quota, or that are running but do not
-// report their size. A member that already has this quota blocks nothing: a new member's file, written from the log,
-// may be larger than all others.
-func TooLargeForQuota(c *state.Cluster, quota int64) []state.Member {
+// MembersTooLargeForQuota are the members whose database file uses too much of the quota, or that are running but do
+// not report their size. A member that already has this quota blocks nothing: a new member's file, written from the
+// log, may be larger than all others.
+func MembersTooLargeForQuota(c *state.Cluster, quota int64) []state.Member {
 	return c.MembersWith(func(m state.Member) bool {
 		if m.Quota() == quota {
 			return false

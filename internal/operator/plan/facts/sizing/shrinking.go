@@ -17,12 +17,12 @@ const (
 	tightPercent = 80
 )
 
-// Fit is what is known of whether the data fits on volumes of the size in the spec.
-type Fit int
+// DataFit is what is known of whether the data fits on volumes of the size in the spec.
+type DataFit int
 
-// The values of Fit.
+// The values of DataFit.
 const (
-	dataUnknown Fit = iota
+	dataUnknown DataFit = iota
 	DataFits
 	DataTooLarge
 )
@@ -35,9 +35,9 @@ func IsOversized(c *state.Cluster, v state.Volume) bool {
 		v.SizeInSpec > volumes.SpecSize(c)
 }
 
-// LargestInSpec returns the largest storage.size that the spec asks for now, or asked for when a current volume was
-// sized. A new volume that is as large as the others records this value as its SizeInSpec.
-func LargestInSpec(c *state.Cluster) int64 {
+// LargestRequestedSize returns the largest storage.size that the spec asks for now, or asked for when a current volume
+// was sized. A new volume that is as large as the others records this value as its SizeInSpec.
+func LargestRequestedSize(c *state.Cluster) int64 {
 	largest := volumes.SpecSize(c)
 	for _, v := range volumes.InUse(c) {
 		largest = max(largest, v.SizeInSpec)
@@ -50,10 +50,10 @@ func HasOversizedVolumes(c *state.Cluster) bool {
 	return slices.ContainsFunc(volumes.InUse(c), func(v state.Volume) bool { return IsOversized(c, v) })
 }
 
-// FitOnSpecSize says whether the data fits on volumes of the size in the spec. It judges by the database files of the
-// members that respond, because a new member gets a copy of the leader's file, including free pages. Once a volume has
-// the smaller size, the threshold is higher, so that members are not relocated back and forth.
-func FitOnSpecSize(c *state.Cluster) Fit {
+// DataFitOnSpecSize says whether the data fits on volumes of the size in the spec. It judges by the database files of
+// the members that respond, because a new member gets a copy of the leader's file, including free pages. Once a volume
+// has the smaller size, the threshold is higher, so that members are not relocated back and forth.
+func DataFitOnSpecSize(c *state.Cluster) DataFit {
 	percentage, verdict := int64(RoomyPercent), dataUnknown
 	for _, v := range volumes.InUse(c) {
 		if !IsOversized(c, v) {
@@ -63,7 +63,7 @@ func FitOnSpecSize(c *state.Cluster) Fit {
 	for _, m := range c.Members {
 		switch {
 		case !m.Probe.Answered:
-		case state.Percent(bytesToSmallerVolume(c, m), LimitOnSpecSize(c)) >= percentage:
+		case state.Percent(bytesNeededOnSmallerVolume(c, m), MaxDatabaseOnSpecSize(c)) >= percentage:
 			return DataTooLarge
 		default:
 			verdict = DataFits
@@ -72,18 +72,18 @@ func FitOnSpecSize(c *state.Cluster) Fit {
 	return verdict
 }
 
-// bytesToSmallerVolume is how many bytes the member's database needs on a smaller volume: its whole file, which a new
-// member gets a copy of. For a member that has already been relocated, only the data in use counts. A file written
-// from the log can be larger than the others and can be defragmented; counting it would relocate members back and
-// forth forever.
-func bytesToSmallerVolume(c *state.Cluster, m state.Member) int64 {
+// bytesNeededOnSmallerVolume is how many bytes the member's database needs on a smaller volume: its whole file, which a
+// new member gets a copy of. For a member that has already been relocated, only the data in use counts. A file written
+// from the log can be larger than the others and can be defragmented; counting it would relocate members back and forth
+// forever.
+func bytesNeededOnSmallerVolume(c *state.Cluster, m state.Member) int64 {
 	if m.Volume != nil && !IsOversized(c, *m.Volume) {
 		return m.Probe.DBSizeInUse
 	}
 	return m.Probe.DBSize
 }
 
-// LimitOnSpecSize is what the database file may take on a volume of the size in the spec, in bytes.
-func LimitOnSpecSize(c *state.Cluster) int64 {
-	return min(member.QuotaBackendBytes(c.Object, volumes.SpecSize(c)), max(1, RoomBesideLog(volumes.SpecSize(c))))
+// MaxDatabaseOnSpecSize is what the database file may take on a volume of the size in the spec, in bytes.
+func MaxDatabaseOnSpecSize(c *state.Cluster) int64 {
+	return min(member.QuotaBackendBytes(c.Object, volumes.SpecSize(c)), max(1, RoomForDatabase(volumes.SpecSize(c))))
 }

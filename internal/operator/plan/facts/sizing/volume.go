@@ -47,8 +47,8 @@ func SmallestVolumeSize(c *state.Cluster) int64 {
 // CommonVolumeSize is the size that all volumes should have, not counting growth that is due now.
 func CommonVolumeSize(c *state.Cluster) int64 {
 	wanted := volumes.LargestSize(c)
-	if health.DependsOnRebound(c) { // their data has to fit on the volume that it is copied to
-		for _, m := range health.ReboundVoters(c) {
+	if health.QuorumNeedsRestoredPVs(c) { // their data has to fit on the volume that it is copied to
+		for _, m := range health.VotersOnRestoredPVs(c) {
 			wanted = max(wanted, m.Volume.UsableBytes())
 		}
 	}
@@ -90,18 +90,18 @@ func VolumesGrowing(c *state.Cluster) bool {
 	return slices.ContainsFunc(volumes.InUse(c), state.Volume.Growing)
 }
 
-// RoomBesideLog is how many bytes of a volume the database file may use. Half of the rest is for the write-ahead log,
+// RoomForDatabase is how many bytes of a volume the database file may use. Half of the rest is for the write-ahead log,
 // and half for what a defragmentation or a snapshot writes.
-func RoomBesideLog(volumeSize int64) int64 { return volumeSize - 2*member.LogRoom(volumeSize) }
+func RoomForDatabase(volumeSize int64) int64 { return volumeSize - 2*member.LogRoom(volumeSize) }
 
 // StorageBytes is the total space for each member's data.
 func StorageBytes(c *state.Cluster) int64 {
 	return member.StorageBytes(c.Object, SmallestVolumeSize(c))
 }
 
-// SizeUntil grows size in the steps of NextSize, and returns the first size that is enough or reaches limit. The result
-// can exceed limit.
-func SizeUntil(size, limit int64, enough func(int64) bool) int64 {
+// GrowUntilEnough grows size in the steps of NextSize, and returns the first size that is enough or reaches limit. The
+// result can exceed limit.
+func GrowUntilEnough(size, limit int64, enough func(int64) bool) int64 {
 	for next := size; ; {
 		if next = NextSize(next); enough(next) || next >= limit {
 			return next
@@ -116,27 +116,28 @@ func NextSize(size int64) int64 {
 	return (max(size/2*3, size+gib) + gib - 1) / gib * gib
 }
 
-// ForData is the size of a new cluster's volume for a database of that many bytes. It grows up to storage.maxSize.
-func ForData(c *state.Cluster, bytes int64) int64 {
+// VolumeSizeForDatabase is the size of a new cluster's volume for a database of that many bytes. It grows up to
+// storage.maxSize.
+func VolumeSizeForDatabase(c *state.Cluster, bytes int64) int64 {
 	size, limit := CommonVolumeSize(c), volumes.MaxSize(c)
 	enough := func(size int64) bool {
 		quota := member.QuotaBackendBytes(c.Object, size)
-		return bytes < RoomBesideLog(size) && (!member.DerivesQuota(c.Object) || state.Percent(bytes, quota) < HighPercent)
+		return bytes < RoomForDatabase(size) && (!member.DerivesQuota(c.Object) || state.Percent(bytes, quota) < HighPercent)
 	}
 	fits := bytes < member.QuotaBackendBytes(c.Object, size) && (member.DerivesQuota(c.Object) || enough(size))
 	if bytes == 0 || limit <= size || fits {
 		return size
 	}
-	return min(SizeUntil(size, limit, enough), limit)
+	return min(GrowUntilEnough(size, limit, enough), limit)
 }
 
-// ForSource is the size of the volume for a recovery; 0 if the usual size will do. Data that comes from a volume needs
-// no more space than that volume has.
-func ForSource(c *state.Cluster, s *state.DataSource) int64 {
+// RecoveryVolumeSize is the size of the volume for a recovery; 0 if the usual size will do. Data that comes from a
+// volume needs no more space than that volume has.
+func RecoveryVolumeSize(c *state.Cluster, s *state.DataSource) int64 {
 	if s == nil {
 		return 0
 	}
-	size := ForData(c, s.Size)
+	size := VolumeSizeForDatabase(c, s.Size)
 	if s.Volume != nil {
 		size = min(size, ptr.Deref(c.VolumeByUID(s.Volume.VolumeUID), state.Volume{}).Request)
 	}

@@ -24,17 +24,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
-// OriginOfSpec is the part of spec.adopt that selects the source.
-func OriginOfSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
+// SourceInSpec is the part of spec.adopt that selects the etcd cluster to take over (the source).
+func SourceInSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
 	if spec == nil {
 		return nil
 	}
 	return &state.TakeoverOrigin{Endpoints: spec.Endpoints, ClientSecret: spec.ClientSecret}
 }
 
-// ConsentsTo reports whether the user has approved the takeover: spec.adopt.takeOver names the etcd cluster that the
+// IsApproved reports whether the user has approved the takeover: spec.adopt.takeOver names the etcd cluster that the
 // trial copy read.
-func ConsentsTo(c *state.Cluster, trial *state.Trial) bool {
+func IsApproved(c *state.Cluster, trial *state.Trial) bool {
 	spec := c.Object.Spec.Adopt
 	if spec == nil || trial == nil {
 		return false
@@ -43,20 +43,21 @@ func ConsentsTo(c *state.Cluster, trial *state.Trial) bool {
 	return err == nil && id == trial.ClusterID
 }
 
-// TrialOutdated reports whether a takeover's trial copy must start over, because the source, the etcd version, or the
-// size, member or class of its volume no longer matches the spec.
-func TrialOutdated(c *state.Cluster, r *state.Reseed) bool {
+// TrialCopyOutdated reports whether a takeover's trial copy must start over, because the source, the etcd version, or
+// the size, member or class of its volume no longer matches the spec.
+func TrialCopyOutdated(c *state.Cluster, r *state.Reseed) bool {
 	v := r.Volume
-	return !equality.Semantic.DeepEqual(OriginOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
+	return !equality.Semantic.DeepEqual(SourceInSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
 		(v != nil && ((v.Request != volumes.SpecSize(c) && v.SizeInSpec != volumes.SpecSize(c)) ||
 			v.MemberID != records.SeededMember(c.Object, *r).MemberID ||
 			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")))
 }
 
-// WhyUnfit says why the source etcd cannot be taken over by this cluster, and what to do. Both are empty if it can.
+// WhySourceUnsuitable says why the source etcd cannot be taken over by this cluster, and what to do. Both are empty if
+// it can.
 // Invariant: a takeover neither turns off the authentication of a source, nor locks out the clients of a source that
 // has none.
-func WhyUnfit(c *state.Cluster, source podresult.SourceReport) (why string, do reasons.Action) {
+func WhySourceUnsuitable(c *state.Cluster, source podresult.SourceReport) (why string, do reasons.Action) {
 	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
 	var hidden []string
 	for _, m := range source.Members {
@@ -78,23 +79,23 @@ func WhyUnfit(c *state.Cluster, source podresult.SourceReport) (why string, do r
 	return "", reasons.NoAction
 }
 
-// SpecAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
-func SpecAgainstTrial(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
+// WhySpecPreventsStart says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
+func WhySpecPreventsStart(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
 	switch copying := t.CopyTime(); {
 	case c.AsksRollBack():
 		return "spec.adopt.rollBack is set, but there is no takeover to roll back", reasons.RemoveRollBack
 	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
 		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
 		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
-			state.StopMargin, c.MaxPause()), reasons.IncreaseMaxPause.With(PatchAdopt(c, "maxPause", ample))
+			state.StopMargin, c.MaxPause()), reasons.IncreaseMaxPause.With(PatchAdoptCommand(c, "maxPause", ample))
 	}
-	why, do = unusableForClients(c, t)
+	why, do = whyClientsWouldFail(c, t)
 	return why, do
 }
 
-// NotReadyToFence says what would make the takeover fail once the source's writes are blocked (fenced), although the
-// trial copy succeeded, and what to do.
-func NotReadyToFence(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
+// WhyCannotBlockWrites says what would make the takeover fail once the source's writes are blocked (fenced), although
+// the trial copy succeeded, and what to do.
+func WhyCannotBlockWrites(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
 	source := SourceOf(c)
 	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
 		return slices.Contains(source.Answering, url) && !slices.Contains(source.Unproven, url)
@@ -114,52 +115,54 @@ func NotReadyToFence(c *state.Cluster, r *state.Reseed) (why string, do reasons.
 	return "", reasons.NoAction
 }
 
-// AdoptCommand is the command that consents to a takeover and stops its source.
+// AdoptCommand is the command that approves a takeover and stops the old etcd cluster.
 func AdoptCommand(c *state.Cluster) string {
 	return fmt.Sprintf("kubectl quorate adopt %s -n %s", c.Object.Name, c.Object.Namespace)
 }
 
-// RollBackCommand is the command that returns to the source.
+// RollBackCommand is the command that undoes a takeover, and returns clients to the old etcd cluster.
 func RollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --rollback" }
 
-// CancelRollBackCommand is the command that keeps the new cluster, and stops the source again.
+// CancelRollBackCommand is the command that keeps the new cluster, and stops the old etcd cluster again.
 func CancelRollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --cancel-rollback" }
 
-// PatchAdopt is the command that sets a field of spec.adopt to a JSON value.
-func PatchAdopt(c *state.Cluster, field, value string) string {
+// PatchAdoptCommand is the command that sets a field of spec.adopt to a JSON value.
+func PatchAdoptCommand(c *state.Cluster, field, value string) string {
 	return fmt.Sprintf(`kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p '{"spec":{"adopt":{"%s":%s}}}'`,
 		c.Object.Namespace, c.Object.Name, field, value)
 }
 
 // RetryCommand is the command that withdraws the approval of a canceled takeover, after which a new trial copy is made.
-func RetryCommand(c *state.Cluster) string { return PatchAdopt(c, "takeOver", "null") }
+func RetryCommand(c *state.Cluster) string { return PatchAdoptCommand(c, "takeOver", "null") }
 
 // switchTime is roughly what a takeover takes besides the copy: to stop the source, to start the first member, and for
 // clients to reconnect.
 const switchTime = 10 * time.Second
 
-// ExpectedPause estimates how long clients cannot write.
-func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
+// ExpectedWritePause estimates how long clients cannot write.
+func ExpectedWritePause(t *state.Trial) time.Duration {
+	return (t.Took + switchTime).Round(time.Second)
+}
 
 // CancelReason says why an approved takeover must not finish; empty if it may.
 func CancelReason(c *state.Cluster, r *state.Reseed) string {
 	switch t, s := r.Takeover, r.SeedPod; {
 	case t.Canceled != "":
 		return t.Canceled
-	case !ConsentsTo(c, t.Trial):
+	case !IsApproved(c, t.Trial):
 		return "spec.adopt.takeOver was removed or changed"
 	case c.AsksRollBack():
 		return "spec.adopt.rollBack was set"
 	case specChanged(c, r):
 		return "spec.adopt, spec.etcd, spec.access, spec.tls or spec.version has changed"
 	case t.Copy != nil:
-		return copyOutdated(c, r)
+		return whyFinalCopyOutdated(c, r)
 	case s != nil && s.Refused && s.Report == nil:
 		return "the copy was refused: " + strings.TrimRight(s.Failure, ". ")
 	case s != nil && s.Report != nil:
 		return "" // the report is recorded first
-	case pauseOverdue(c, r):
-		return fmt.Sprintf("the copy did not finish within spec.adopt.maxPause (%s)", c.MaxPause()) + lastFailure(s)
+	case maxPauseExceeded(c, r):
+		return fmt.Sprintf("the copy did not finish within spec.adopt.maxPause (%s)", c.MaxPause()) + lastFailureSuffix(s)
 	}
 	return ""
 }
@@ -167,18 +170,18 @@ func CancelReason(c *state.Cluster, r *state.Reseed) string {
 // specChanged reports whether the spec no longer fits the takeover.
 // Invariant: the copy starts with the authentication that the spec now asks for.
 func specChanged(c *state.Cluster, r *state.Reseed) bool {
-	why, _ := WhyUnfit(c, r.Takeover.Trial.SourceReport)
-	unusable, _ := unusableForClients(c, r.Takeover.Trial)
+	why, _ := WhySourceUnsuitable(c, r.Takeover.Trial.SourceReport)
+	unusable, _ := whyClientsWouldFail(c, r.Takeover.Trial)
 	return why != "" || unusable != "" ||
-		!equality.Semantic.DeepEqual(OriginOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
+		!equality.Semantic.DeepEqual(SourceInSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
 		r.Takeover.Fence != records.FenceOf(c.Object, *r) || (!r.Seeded() && r.Version != c.Version()) ||
 		restores.HasOutdatedAuthentication(c, r)
 }
 
-// pauseOverdue reports whether spec.adopt.maxPause is over. While the copying Pod fails or the source cannot be asked,
-// the source's writes may be blocked (fenced) without the operator having seen that, so the time then counts from the
-// Pod's creation.
-func pauseOverdue(c *state.Cluster, r *state.Reseed) bool {
+// maxPauseExceeded reports whether spec.adopt.maxPause is over. While the copying Pod fails or the source cannot be
+// asked, the source's writes may be blocked (fenced) without the operator having seen that, so the time then counts
+// from the Pod's creation.
+func maxPauseExceeded(c *state.Cluster, r *state.Reseed) bool {
 	deadline := c.PauseDeadline(r)
 	if s := r.SeedPod; deadline.IsZero() && s != nil && (s.Failure != "" || SourceOf(c).Err != "") {
 		deadline = s.Created.Add(c.MaxPause())
@@ -186,18 +189,18 @@ func pauseOverdue(c *state.Cluster, r *state.Reseed) bool {
 	return !deadline.IsZero() && !c.Now.Before(deadline)
 }
 
-func lastFailure(s *state.SeedPod) string {
+func lastFailureSuffix(s *state.SeedPod) string {
 	if s == nil || s.Failure == "" {
 		return ""
 	}
 	return ": " + strings.TrimRight(s.Failure, ". ")
 }
 
-// copyOutdated says why the new cluster must not start from the takeover's final copy; empty if it may.
-func copyOutdated(c *state.Cluster, r *state.Reseed) string {
-	unusable, _ := WhyUnfit(c, *r.Takeover.Copy)
+// whyFinalCopyOutdated says why the new cluster must not start from the takeover's final copy; empty if it may.
+func whyFinalCopyOutdated(c *state.Cluster, r *state.Reseed) string {
+	unusable, _ := WhySourceUnsuitable(c, *r.Takeover.Copy)
 	// Invariant: the last answer of the source showed the fence and the copy's revisions.
-	changed := changedSinceCopy(SourceOf(c), r.Takeover.Copy)
+	changed := describeSourceChangeSinceCopy(SourceOf(c), r.Takeover.Copy)
 	switch {
 	case changed != "":
 		return changed
@@ -205,13 +208,13 @@ func copyOutdated(c *state.Cluster, r *state.Reseed) string {
 		return unusable
 	case !r.HasVolume():
 		return "the volume with the copy was deleted"
-	case len(SourceOf(c).Answering) > 0 && pauseOverdue(c, r):
+	case len(SourceOf(c).Answering) > 0 && maxPauseExceeded(c, r):
 		return fmt.Sprintf("the source was not stopped within spec.adopt.maxPause (%s)", c.MaxPause())
 	}
 	return ""
 }
 
-func changedSinceCopy(source state.TakeoverSource, copied *podresult.SourceReport) string {
+func describeSourceChangeSinceCopy(source state.TakeoverSource, copied *podresult.SourceReport) string {
 	switch a := source.Answer; {
 	case a != nil && len(a.Alarms) > 0: // before etcd 3.6, NOSPACE lets deletions pass the fence
 		return "the source has raised the alarm " + a.Alarms[0].Type
@@ -225,8 +228,8 @@ func changedSinceCopy(source state.TakeoverSource, copied *podresult.SourceRepor
 	return ""
 }
 
-// AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
-func AwaitsStop(c *state.Cluster, r *state.Reseed) bool {
+// AwaitsSourceStop reports whether the final copy is complete, so that the old etcd cluster can be stopped.
+func AwaitsSourceStop(c *state.Cluster, r *state.Reseed) bool {
 	return r == c.ActiveReseed() && r.Takeover.Copy != nil && r.Seeded() && CancelReason(c, r) == ""
 }
 
@@ -235,7 +238,7 @@ func AwaitsStop(c *state.Cluster, r *state.Reseed) bool {
 func PodNamesRefusal(c *state.Cluster) (why string, do reasons.Action) {
 	for _, a := range c.Aliases {
 		if a.Manager.Kind != "" {
-			return aliases.ManagerDanger(a), aliases.ManagerAdvice(c, a)
+			return aliases.WhyPodNamesUnsafe(a), aliases.UnsafePodNamesAdvice(c, a)
 		}
 	}
 	return "", reasons.NoAction

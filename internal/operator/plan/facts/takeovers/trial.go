@@ -18,9 +18,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// unusableForClients says what is certain to fail for the source's clients after the takeover, and what to do. Such a
+// whyClientsWouldFail says what is certain to fail for the source's clients after the takeover, and what to do. Such a
 // problem refuses a takeover that has not blocked the source's writes yet, and cancels a takeover that has.
-func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
+func whyClientsWouldFail(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
 	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
 		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead))
 		return fmt.Sprintf("the source has a value of %d bytes, which clients could not write again, because this "+
@@ -28,7 +28,7 @@ func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reason
 			reasons.MatchMaxRequestBytes.With(enough)
 	}
 	// With another CA, clients have to change anyway, and get a warning.
-	if lost, _ := uncoveredHosts(c, t); len(lost) > 0 && metadata.TLSMode(c.Object) != v1alpha1.TLSManaged {
+	if lost, _ := hostsMissingFromCertificate(c, t); len(lost) > 0 && metadata.TLSMode(c.Object) != v1alpha1.TLSManaged {
 		return "clients would reject this cluster's server certificate, which lacks names that the source's has: " +
 			JoinTruncated(lost), reasons.AddSourceNames
 	}
@@ -47,10 +47,10 @@ func JoinTruncated(items []string) string {
 	return strings.Join(items, ", ")
 }
 
-// uncoveredHosts returns the hosts that the source's certificate is valid for, and this cluster's certificate is not:
-// the hosts that lead to this cluster through an alias, and all others. Both are empty while one of the certificates is
-// unknown.
-func uncoveredHosts(c *state.Cluster, t *state.Trial) (carried, others []string) {
+// hostsMissingFromCertificate returns the hosts that the source's certificate is valid for, and this cluster's
+// certificate is not: the hosts that lead to this cluster through an alias, and all others. Both are empty while one of
+// the certificates is unknown.
+func hostsMissingFromCertificate(c *state.Cluster, t *state.Trial) (carried, others []string) {
 	if c.TLS == nil || !c.TLS.Certificates[state.ServerCertificate].Exists {
 		return nil, nil
 	}
@@ -86,15 +86,15 @@ func hostOf(address string) string {
 	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
 }
 
-// ReviewAdvice is the advice after a canceled takeover in which blocking the source's writes (the fence) let any user
-// change users and roles.
-func ReviewAdvice(t *state.Trial) reasons.Action {
-	if t == nil || !skipsPermissions(t) {
+// ReviewSourceUsersAdvice is the advice after a canceled takeover in which blocking the source's writes (the fence) let
+// any user change users and roles.
+func ReviewSourceUsersAdvice(t *state.Trial) reasons.Action {
+	if t == nil || !alarmDisablesPermissionChecks(t) {
 		return reasons.NoAction
 	}
 	return reasons.ReviewSourceUsers
 }
 
-func skipsPermissions(t *state.Trial) bool {
+func alarmDisablesPermissionChecks(t *state.Trial) bool {
 	return t.Authentication && releases.AlarmSkipsPermissions.Affects(t.Version)
 }

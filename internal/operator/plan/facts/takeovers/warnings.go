@@ -17,7 +17,8 @@ import (
 // maxWarning is within the CRD's limit for the message of a warning.
 const maxWarning = 2000
 
-// TrialWarnings compares the source with this cluster, and returns what may fail, depending on how clients use it.
+// TrialWarnings compares the etcd cluster that is taken over (the source) with this cluster, and returns what may fail,
+// depending on how clients use it.
 func TrialWarnings(c *state.Cluster, t *state.Trial) []v1alpha1.TakeOverWarning {
 	var all []v1alpha1.TakeOverWarning
 	for _, check := range []struct {
@@ -29,13 +30,13 @@ func TrialWarnings(c *state.Cluster, t *state.Trial) []v1alpha1.TakeOverWarning 
 		{"IngressPolicy", ingressWarning},
 		{"OtherScheme", schemeWarning},
 		{"OtherCA", caWarning},
-		{"CertificateNames", hostsWarning},
-		{"AdvertisedURLs", advertisedWarning},
+		{"CertificateNames", certificateNamesWarning},
+		{"AdvertisedURLs", advertisedURLsWarning},
 		{"ShortLease", leaseWarning},
 		{"SmallerQuota", quotaWarning},
-		{"ManagedService", servicesWarning},
-		{"OwnedBySource", needsWarning},
-		{"NotCompared", gapsWarning},
+		{"ManagedService", managedServicesWarning},
+		{"OwnedBySource", objectsOwnedBySourceWarning},
+		{"NotCompared", notComparedWarning},
 	} {
 		if message := check.message(c, t); message != "" {
 			all = append(all, v1alpha1.TakeOverWarning{Reason: check.reason, Message: state.Truncate(message, maxWarning)})
@@ -58,7 +59,7 @@ func WarningsInBrief(c *state.Cluster, t *state.Trial) string {
 }
 
 func permissionsWarning(_ *state.Cluster, t *state.Trial) string {
-	if !skipsPermissions(t) {
+	if !alarmDisablesPermissionChecks(t) {
 		return ""
 	}
 	return fmt.Sprintf("The fence turns off the permission checks of etcd %s: during the pause, any user can change "+
@@ -85,7 +86,7 @@ func ingressWarning(c *state.Cluster, _ *state.Trial) string {
 		"allow can reach the members after the switch: " + strings.Join(names, ", ") + "."
 }
 
-// sourceUsesTLS reports whether the source is reached over https.
+// sourceUsesTLS reports whether the etcd cluster that is taken over is reached over https.
 func sourceUsesTLS(c *state.Cluster) bool {
 	return strings.HasPrefix(c.Takeover().Restore.Adopt.Endpoints[0], "https:")
 }
@@ -113,8 +114,8 @@ func caWarning(c *state.Cluster, t *state.Trial) string {
 		certs.ClientSecretName(c.Object.Name) + ". To keep their files, issue its certificates from the source's CA."
 }
 
-func hostsWarning(c *state.Cluster, t *state.Trial) string {
-	carried, others := uncoveredHosts(c, t)
+func certificateNamesWarning(c *state.Cluster, t *state.Trial) string {
+	carried, others := hostsMissingFromCertificate(c, t)
 	if len(carried)+len(others) == 0 {
 		return ""
 	}
@@ -122,7 +123,7 @@ func hostsWarning(c *state.Cluster, t *state.Trial) string {
 		"clients will reach this cluster by one of these, add it to tls.extraSANs, and to a certificate that you issue."
 }
 
-func advertisedWarning(c *state.Cluster, t *state.Trial) string {
+func advertisedURLsWarning(c *state.Cluster, t *state.Trial) string {
 	carried := func(address string) bool { return certs.Carries(c.Object, hostOf(address)) }
 	if len(t.Advertised) == 0 || slices.ContainsFunc(t.Advertised, carried) {
 		return ""
@@ -134,11 +135,11 @@ func advertisedWarning(c *state.Cluster, t *state.Trial) string {
 
 func leaseWarning(c *state.Cluster, t *state.Trial) string {
 	lease := time.Duration(t.ShortestLease) * time.Second
-	if lease == 0 || lease > max(c.MaxPause(), ExpectedPause(t)) {
+	if lease == 0 || lease > max(c.MaxPause(), ExpectedWritePause(t)) {
 		return ""
 	}
 	return fmt.Sprintf("The shortest lease has a TTL of %s. The pause should take %s, but maxPause allows %s, so its "+
-		"holder may give it up.", lease, ExpectedPause(t), c.MaxPause())
+		"holder may give it up.", lease, ExpectedWritePause(t), c.MaxPause())
 }
 
 func quotaWarning(c *state.Cluster, t *state.Trial) string {
@@ -155,8 +156,8 @@ func quotaWarning(c *state.Cluster, t *state.Trial) string {
 		"increase storage.size or etcd.quotaBackendBytes.", state.FormatBytes(quota), before, state.FormatBytes(t.Size), used)
 }
 
-// describeByManager groups objects into phrases such as "Service a, Service b (Helm release shop)".
-func describeByManager(objects []state.ManagedObject) string {
+// describeObjectsByManagingTool groups objects into phrases such as "Service a, Service b (Helm release shop)".
+func describeObjectsByManagingTool(objects []state.ManagedObject) string {
 	var tools []string
 	managed := map[string][]string{}
 	for _, o := range objects {
@@ -171,26 +172,28 @@ func describeByManager(objects []state.ManagedObject) string {
 	return strings.Join(tools, "; ")
 }
 
-func servicesWarning(c *state.Cluster, _ *state.Trial) string {
+func managedServicesWarning(c *state.Cluster, _ *state.Trial) string {
 	services := SourceOf(c).Services
 	if len(services) == 0 {
 		return ""
 	}
-	return "Another tool manages " + describeByManager(services) + ". It may start the source again, and lead " +
+	return "Another tool manages " + describeObjectsByManagingTool(services) +
+		". It may start the source again, and lead " +
 		"clients back to it, unless kubectl quorate adopt stops a StatefulSet of Helm or Argo CD. Otherwise, keep " +
 		"it from reconciling the source until you have removed the source from it."
 }
 
-func needsWarning(c *state.Cluster, _ *state.Trial) string {
+func objectsOwnedBySourceWarning(c *state.Cluster, _ *state.Trial) string {
 	needs := SourceOf(c).Needs
 	if len(needs) == 0 {
 		return ""
 	}
-	return "The spec needs objects that may be deleted together with the source: " + describeByManager(needs) + ". Use " +
+	return "The spec needs objects that may be deleted together with the source: " +
+		describeObjectsByManagingTool(needs) + ". Use " +
 		"copies of your own, or make sure that they are kept."
 }
 
-func gapsWarning(c *state.Cluster, t *state.Trial) string {
+func notComparedWarning(c *state.Cluster, t *state.Trial) string {
 	var gaps []string
 	if len(t.Advertised) > 0 && t.Quota == 0 { // a trial of an older release has neither
 		gaps = append(gaps, "the source's quota, because its metrics cannot be read")

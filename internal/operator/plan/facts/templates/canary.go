@@ -11,38 +11,39 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 )
 
-// ProvenBy returns what the proven template becomes if the member stays healthy. The proven template holds the settings
-// that a member is known to run with, and a failed rollout returns to it.
+// TemplateVerifiedBy returns the settings that count as known to work (the proven template) if the member stays healthy
+// with its current Pod. A failed rollout returns to those settings.
 // Invariant: the Pod's settings stay unproven while they leave a voter without a node, because that voter needs a
 // template to go back to.
-func ProvenBy(c *state.Cluster, m state.Member) string {
+func TemplateVerifiedBy(c *state.Cluster, m state.Member) string {
 	d := Difference(c, m, c.Version())
-	if isSeparating(c) {
+	if newSpreadMayStrandVoter(c) {
 		d.Recreate = []string{"podTemplate.spec"}
 	}
-	return member.Prove(c.Latch.Template, member.SpecTemplate(c), d, volumes.ClassMismatch(c, m.Volume) == "")
+	return member.Prove(c.Latch.Template, member.SpecTemplate(c), d, volumes.StorageClassMismatch(c, m.Volume) == "")
 }
 
-// TryingSpec reports whether the member is the first to run a new spec (the canary), and it is not known yet whether
-// the spec works. A healthy member whose node has no room for a resize does not count, because it may wait for days.
-func TryingSpec(c *state.Cluster, m state.Member) bool {
+// IsTryingNewSpec reports whether the member is the first to run a new spec (the canary), and it is not known yet
+// whether the spec works. A healthy member whose node has no room for a resize does not count, because it may wait for
+// days.
+func IsTryingNewSpec(c *state.Cluster, m state.Member) bool {
 	return c.Latch.Canaries.Has(m.Name) &&
-		(m.Health != state.Healthy || (ProvenBy(c, m) != c.Latch.Template && !m.Pod.Resize.Harmless))
+		(m.Health != state.Healthy || (TemplateVerifiedBy(c, m) != c.Latch.Template && !m.Pod.Resize.Harmless))
 }
 
 // OtherCanary names another member that is trying the spec; empty if there is none.
 func OtherCanary(c *state.Cluster, m state.Member) string {
 	for _, other := range c.Members {
-		if other.Name != m.Name && TryingSpec(c, other) {
+		if other.Name != m.Name && IsTryingNewSpec(c, other) {
 			return other.Name
 		}
 	}
 	return ""
 }
 
-// UrgentWork names the work that must finish before a member may try a new spec, such as "the restore"; empty if
-// nothing does.
-func UrgentWork(c *state.Cluster) string {
+// WorkBlockingRollout names the work that must finish before a member may try a new spec, such as "the restore"; empty
+// if nothing does.
+func WorkBlockingRollout(c *state.Cluster) string {
 	switch {
 	case c.Hibernated():
 		return "the hibernation"
@@ -55,10 +56,10 @@ func UrgentWork(c *state.Cluster) string {
 	}
 	for _, m := range c.Voters() {
 		if health.ReplacementRequested(c, m) || health.WhyLost(c, m) != "" ||
-			(health.WhyEndangered(c, m) != "" && health.IsReplaceable(c, m)) {
+			(health.WhyLostIfPodStops(c, m) != "" && health.IsReplaceable(c, m)) {
 			return "the replacement of " + m.Name
 		}
-		if health.InSurgeSlot(c, m) && !c.Latch.Canaries.Has(m.Name) {
+		if health.IsTemporaryExtra(c, m) && !c.Latch.Canaries.Has(m.Name) {
 			return "the replacement of a member"
 		}
 	}
@@ -85,14 +86,14 @@ func RolloutHeld(c *state.Cluster) bool {
 	}
 	at, retried := RolloutRetryAt(c.Latch.Canaries)
 	backsOff := len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at)
-	return !retried || backsOff || UrgentWork(c) != "" || AnyColocated(c)
+	return !retried || backsOff || WorkBlockingRollout(c) != "" || AnyColocated(c)
 }
 
-// RolloutTarget returns the cluster with the spec that a rollout brings the member to. While a rollout is held, that is
-// the last spec known to work, except for a canary and for a member that already follows the new rules to keep members
-// apart.
-func RolloutTarget(c *state.Cluster, m state.Member) *state.Cluster {
-	if RolloutHeld(c) && !hasMovedApart(c, m) {
+// WithRolloutSpec returns the cluster with the spec that a rollout brings the member to. While a rollout is held, that
+// is the last spec known to work, except for a canary and for a member that already follows the new rules to keep
+// members apart.
+func WithRolloutSpec(c *state.Cluster, m state.Member) *state.Cluster {
+	if RolloutHeld(c) && !followsNewSpreadRules(c, m) {
 		return member.ClusterFor(c, m.Name)
 	}
 	return c

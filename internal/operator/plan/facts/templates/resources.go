@@ -56,9 +56,9 @@ func WhyUnschedulable(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// NeedsNewPod reports whether an ephemeral member keeps crashing, and the edits since then require a new Pod, which
-// would lose its data.
-func NeedsNewPod(c *state.Cluster, m state.Member) bool {
+// CrashFixNeedsNewPod reports whether an ephemeral member keeps crashing, and the edits since then require a new Pod,
+// which would lose its data.
+func CrashFixNeedsNewPod(c *state.Cluster, m state.Member) bool {
 	if !c.Ephemeral() || m.Pod == nil || m.Pod.Terminating || m.Pod.Running || m.Pod.Restarts < health.CrashLoopRestarts {
 		return false
 	}

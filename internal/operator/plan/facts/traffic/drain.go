@@ -44,9 +44,9 @@ const proxyLag = 2 * time.Second
 // WithdrawnForRemoval reports whether the member has left the Services because it will be removed while it runs.
 func WithdrawnForRemoval(m state.Member) bool { return m.Pod != nil && !m.Pod.WithdrawnAt.IsZero() }
 
-// RemainingLag is how long a member that has left the Services for its removal may still get new connections. A large
-// clock skew causes no wait.
-func RemainingLag(c *state.Cluster, m state.Member) time.Duration {
+// RemainingProxyLag is how long a member that has left the Services for its removal may still get new connections. A
+// large clock skew causes no wait.
+func RemainingProxyLag(c *state.Cluster, m state.Member) time.Duration {
 	if !WithdrawnForRemoval(m) || !MayLeaveServices(c, m) {
 		return 0
 	}
@@ -62,13 +62,13 @@ func StoppedForRemoval(m state.Member) bool {
 // watches.
 func StillDraining(c *state.Cluster, m state.Member) bool {
 	return c.VoterCount() > c.Replicas() && StoppedForRemoval(m) && m.Pod != nil && m.Pod.Drains && m.Pod.Running &&
-		c.Now.Before(m.Pod.GraceEnds) && VoterPodEnding(c) && !m.ShutDown
+		c.Now.Before(m.Pod.GraceEnds) && VoterPodTerminating(c) && !m.ShutDown
 }
 
-// VoterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays raised
-// until that Pod is gone. Lowering it immediately could allow an eviction before the disruption controller notices the
-// missing Pod.
-func VoterPodEnding(c *state.Cluster) bool {
+// VoterPodTerminating reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays
+// raised until that Pod is gone. Lowering it immediately could allow an eviction before the disruption controller
+// notices the missing Pod.
+func VoterPodTerminating(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		if m.Pod == nil || !m.Pod.Terminating {
 			return false
@@ -78,11 +78,11 @@ func VoterPodEnding(c *state.Cluster) bool {
 	})
 }
 
-// MaxAvoided is how many voters may be out of the Services.
+// MaxVotersOutOfServices is how many voters may be out of the Services.
 //
 // Invariant: those voters are no majority, also after a scale-down. So every quorum includes a member that clients can
 // reach.
-func MaxAvoided(c *state.Cluster) int {
+func MaxVotersOutOfServices(c *state.Cluster) int {
 	return quorum.Majority(min(c.VoterCount(), c.Replicas())) - 1
 }
 
@@ -91,8 +91,9 @@ func MaxAvoided(c *state.Cluster) int {
 // first day, and once a day after that.
 const FirstBackoff = time.Hour
 
-// WithinBudget reports whether the member, which has a Pod, may be disrupted again for the purpose of the backoff.
-func WithinBudget(c *state.Cluster, m state.Member, b state.Backoff) bool {
+// BackoffAllowsDisruption reports whether the member, which has a Pod, may be disrupted again for the purpose of the
+// backoff.
+func BackoffAllowsDisruption(c *state.Cluster, m state.Member, b state.Backoff) bool {
 	return b.Allows(c.Now, FirstBackoff, string(m.Pod.UID))
 }
 

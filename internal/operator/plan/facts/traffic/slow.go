@@ -38,38 +38,38 @@ func SlowVotersToAvoid(c *state.Cluster) []state.Member {
 	voters := c.Voters()
 	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
 		return !m.Slowness.Outlier || WhySlownessOnlyReported(c) != "" || (!m.Avoided &&
-			(m.Slowness.Recovering || len(LeftForClients(voters, []state.Member{m})) < quorum.Majority(len(voters))))
+			(m.Slowness.Recovering || len(VotersLeftForClients(voters, []state.Member{m})) < quorum.Majority(len(voters))))
 	})
 	slices.SortStableFunc(slow, func(a, b state.Member) int {
 		return cmp.Or(state.OneIf(a.Slowness.Recovering)-state.OneIf(b.Slowness.Recovering),
 			state.OneIf(b.Avoided)-state.OneIf(a.Avoided))
 	})
-	if most := MaxAvoided(c); len(slow) > most {
+	if most := MaxVotersOutOfServices(c); len(slow) > most {
 		return slow[:most]
 	}
 	return slow
 }
 
-// SlownessExplains reports whether the member's slowness is the reason why it does not serve.
-func SlownessExplains(m state.Member) bool {
+// IsDownFromSlowness reports whether the member's slowness is the reason why it does not serve.
+func IsDownFromSlowness(m state.Member) bool {
 	return m.Slow() && !m.Slowness.Recovering && !m.Process.Hung() && (m.Avoided || m.StoppedServing())
 }
 
-// StrandsClients reports whether a slow member that was taken out of the Services keeps failing the clients that are
-// still connected to it.
-func StrandsClients(m state.Member) bool {
+// FailsConnectedClients reports whether a slow member that was taken out of the Services keeps failing the clients that
+// are still connected to it.
+func FailsConnectedClients(m state.Member) bool {
 	return m.Avoided && m.Slowness.Failing > 0 && m.Pod != nil && m.Pod.Running && !m.Pod.Terminating &&
 		m.Pod.Clients == state.ClientsClosing
 }
 
-// LeftForClients returns the voters that take clients, other than the avoided ones.
-func LeftForClients(voters, avoided []state.Member) []state.Member {
+// VotersLeftForClients returns the voters that take clients, other than the avoided ones.
+func VotersLeftForClients(voters, avoided []state.Member) []state.Member {
 	return slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
-		return Includes(avoided, m) || m.Health == state.Unhealthy || !m.Pod.Ready || m.Pod.Terminating
+		return ContainsMember(avoided, m) || m.Health == state.Unhealthy || !m.Pod.Ready || m.Pod.Terminating
 	})
 }
 
-// Includes reports whether the list has a member with the ID of m.
-func Includes(members []state.Member, m state.Member) bool {
+// ContainsMember reports whether the list has a member with the ID of m.
+func ContainsMember(members []state.Member, m state.Member) bool {
 	return slices.ContainsFunc(members, func(other state.Member) bool { return other.ID == m.ID })
 }

@@ -39,7 +39,7 @@ func AwaitsTLSRestart(m state.Member) bool {
 	return metadata.SecureURL(m.PeerURL) && m.Pod != nil && metadata.PlainURL(m.Pod.PeerURL)
 }
 
-// PeerURLUnrecorded reports whether the member would listen on http if it were started without etcd's member list.
-func PeerURLUnrecorded(m state.Member) bool {
+// HTTPSPeerURLUnrecorded reports whether the member would listen on http if it were started without etcd's member list.
+func HTTPSPeerURLUnrecorded(m state.Member) bool {
 	return metadata.SecureURL(m.PeerURL) && m.Volume != nil && metadata.PlainURL(m.Volume.PeerURL)
 }

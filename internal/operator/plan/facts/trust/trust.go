@@ -22,9 +22,9 @@ func TrustsIssuer(t *state.TLS, p state.Pod, name state.CertificateName) bool {
 	return false
 }
 
-// RejectsJoiners reports whether the voter would reject a new member's peer certificate until the voter has restarted.
-// A new member also cannot join if the only voter cannot be dialed.
-func RejectsJoiners(c *state.Cluster, m state.Member) bool {
+// RejectsNewMembers reports whether the voter would reject a new member's peer certificate until the voter has
+// restarted. A new member also cannot join if the only voter cannot be dialed.
+func RejectsNewMembers(c *state.Cluster, m state.Member) bool {
 	if AwaitsTLSRestart(m) && c.VoterCount() == 1 {
 		return true
 	}
@@ -32,7 +32,7 @@ func RejectsJoiners(c *state.Cluster, m state.Member) bool {
 		return false
 	}
 	return !TrustsIssuer(c.TLS, *m.Pod, state.PeerCertificate) ||
-		(ExpiredForGood(c, state.PeerCertificate) && c.TLS.HasOutdatedTrust(*m.Pod))
+		(ExpiredUntilCARotation(c, state.PeerCertificate) && c.TLS.HasOutdatedTrust(*m.Pod))
 }
 
 // RejectsOperator reports whether the member rejects the operator's certificate until it restarts, so that only the
@@ -42,8 +42,9 @@ func RejectsOperator(c *state.Cluster, m state.Member) bool {
 		!TrustsIssuer(c.TLS, *m.Pod, state.OperatorCertificate)
 }
 
-// ExpiredForGood reports whether the published certificate has expired, and is not renewed before its CA is rotated.
-func ExpiredForGood(c *state.Cluster, name state.CertificateName) bool {
+// ExpiredUntilCARotation reports whether the published certificate has expired, and is not renewed before its CA is
+// rotated.
+func ExpiredUntilCARotation(c *state.Cluster, name state.CertificateName) bool {
 	cert := c.TLS.Certificates[name]
 	return cert.Accepted() && !c.Now.Before(cert.NotAfter) && !c.CanIssue(name)
 }

@@ -12,29 +12,31 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 )
 
-// Refusal says why the wanted version does not reach the members, and what an administrator must change.
+// Refusal returns the problem that says why the wanted etcd version is not rolled out, and what an administrator must
+// change.
 func Refusal(wanted, why string, next reasons.Action) *reasons.Problem {
 	return new(reasons.Wait(v1alpha1.ReasonVersionRefused, "version "+wanted+" is refused: "+why).About(wanted).
 		Suggest(next))
 }
 
-// postponement says what an upgrade waits for.
-func postponement(format string, args ...any) *reasons.Problem {
+// upgradeWaitProblem says what an upgrade waits for.
+func upgradeWaitProblem(format string, args ...any) *reasons.Problem {
 	return new(reasons.Wait(v1alpha1.ReasonUpgrading, fmt.Sprintf(format, args...)))
 }
 
-// awaitEtcd returns a wait for something that etcd does by itself.
-func awaitEtcd(reason, format string, args ...any) *reasons.Problem {
+// etcdWaitProblem returns a wait for something that etcd does by itself.
+func etcdWaitProblem(reason, format string, args ...any) *reasons.Problem {
 	p := reasons.Wait(reason, fmt.Sprintf(format, args...))
 	p.AwaitsEtcd = true
 	return &p
 }
 
-// RevertForSnapshots returns the version for a member that is already upgraded. The member goes back to etcd 3.6 if
-// another member, which joined since or whose record was lost, must save a snapshot, because a downgrade to 3.5 needs
-// all members at 3.6. That is possible because etcd's cluster version has not followed the upgrade (RevertRefusal).
-func RevertForSnapshots(c *state.Cluster, wanted string) (string, *reasons.Problem) {
-	name := MemberWithOldLog(c)
+// RevertIfSnapshotMissing returns the version for a member that is already upgraded. The member goes back to etcd 3.6
+// if another member, which joined since or whose record was lost, must save a snapshot, because a downgrade to 3.5
+// needs all members at 3.6. That is possible because etcd's cluster version has not followed the upgrade
+// (RevertRefusal).
+func RevertIfSnapshotMissing(c *state.Cluster, wanted string) (string, *reasons.Problem) {
+	name := MemberWithIncompatibleWAL(c)
 	if name == "" || c.Etcd.ClusterVersion != SnapshotMinor || c.DowngradeTarget() != "" {
 		return wanted, nil
 	}
@@ -42,8 +44,9 @@ func RevertForSnapshots(c *state.Cluster, wanted string) (string, *reasons.Probl
 	if releases.Minor(back) != SnapshotMinor {
 		back = wanted
 	}
-	return back, postponement("the upgrade to %s is waiting for %s to save a snapshot, which requires all members to "+
-		"run etcd %s", wanted, name, SnapshotMinor)
+	return back, upgradeWaitProblem(
+		"the upgrade to %s is waiting for %s to save a snapshot, which requires all members to "+
+			"run etcd %s", wanted, name, SnapshotMinor)
 }
 
 // UpgradeRefusal says why no member may be upgraded to the desired minor version now; nil if one may. etcd itself would
@@ -52,32 +55,34 @@ func UpgradeRefusal(c *state.Cluster) *reasons.Problem {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	switch {
 	case current == "":
-		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd to report its cluster version",
+		return etcdWaitProblem(v1alpha1.ReasonUpgrading,
+			"the upgrade to %s is waiting for etcd to report its cluster version",
 			wanted)
 	case c.DowngradeTarget() != "":
-		return postponement("the upgrade to %s is waiting for etcd's downgrade to %s to be canceled", wanted,
+		return upgradeWaitProblem("the upgrade to %s is waiting for etcd's downgrade to %s to be canceled", wanted,
 			c.DowngradeTarget())
 	case clusterVersionLags(c):
-		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd's cluster version %s to catch up "+
-			"with its members", wanted, current)
+		return etcdWaitProblem(v1alpha1.ReasonUpgrading,
+			"the upgrade to %s is waiting for etcd's cluster version %s to catch up "+
+				"with its members", wanted, current)
 	case releases.NextMinor(current+".0") != releases.Minor(wanted) && current != releases.Minor(wanted):
 		return Refusal(wanted, fmt.Sprintf("the cluster is at etcd %s, and minor versions cannot be skipped", current),
 			reasons.UpgradeToMinorFirst.With(releases.NextMinor(current+".0")))
-	case missingMinPatch(wanted) != "":
-		return Refusal(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", missingMinPatch(wanted)),
+	case requiredPatchRelease(wanted) != "":
+		return Refusal(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", requiredPatchRelease(wanted)),
 			reasons.UseThatReleaseOrLater)
 	}
 	for _, m := range c.Members {
-		if minPatch := missingMinPatch(m.Probe.Version); m.Probe.Answered && minPatch != "" {
+		if minPatch := requiredPatchRelease(m.Probe.Version); m.Probe.Answered && minPatch != "" {
 			return Refusal(wanted, fmt.Sprintf("%s runs %s, and only %s or later can be upgraded", m.Name, m.Probe.Version,
 				minPatch), reasons.UseThatReleaseFirst)
 		}
 	}
-	if why := WhyMinorMustWait(c); why != "" {
-		return postponement("the upgrade to %s is waiting: %s", wanted, why)
+	if why := WhyMinorChangeMustWait(c); why != "" {
+		return upgradeWaitProblem("the upgrade to %s is waiting: %s", wanted, why)
 	}
-	if name := MemberWithOldLog(c); name != "" {
-		return postponement("the upgrade to %s is waiting for %s to save a snapshot", wanted, name)
+	if name := MemberWithIncompatibleWAL(c); name != "" {
+		return upgradeWaitProblem("the upgrade to %s is waiting for %s to save a snapshot", wanted, name)
 	}
 	return nil
 }
@@ -90,10 +95,10 @@ func clusterVersionLags(c *state.Cluster) bool {
 	})
 }
 
-// WhyMinorMustWait says what has to be over before a member changes its minor version. None of these is a reason to
-// refuse the version: the cause may be the upgrade's own restart, and a problem that needs an administrator is reported
-// by its own rule.
-func WhyMinorMustWait(c *state.Cluster) string {
+// WhyMinorChangeMustWait says what has to be over before a member changes its minor version. None of these is a reason
+// to refuse the version: the cause may be the upgrade's own restart, and a problem that needs an administrator is
+// reported by its own rule.
+func WhyMinorChangeMustWait(c *state.Cluster) string {
 	switch {
 	case restores.Pending(c):
 		return "a restore is about to replace the cluster"
@@ -122,29 +127,29 @@ func WhyMinorMustWait(c *state.Cluster) string {
 func RevertRefusal(c *state.Cluster, has string) *reasons.Problem {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	waits := func(format string, args ...any) *reasons.Problem {
-		return awaitEtcd(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting "+format, args...)
+		return etcdWaitProblem(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting "+format, args...)
 	}
 	switch {
 	case current == "":
 		return waits("for etcd to report its cluster version")
 	case releases.NextMinor(wanted) != releases.Minor(has):
-		return skipRefusal(wanted, has)
+		return skippedMinorRefusal(wanted, has)
 	case current != releases.Minor(wanted) && c.DowngradeTarget() == "" && DowngradeRefusal(c) != nil:
 		return DowngradeRefusal(c)
 	case current != releases.Minor(wanted):
 		return waits("for etcd to lower its cluster version from %s", current)
 	case !downgradeBegun(c):
 		return waits("for etcd's cluster version to catch up with its members at %s", releases.Minor(has))
-	case releases.Older(wanted, SnapshotMinor) && LogsSaved(c):
+	case releases.Older(wanted, SnapshotMinor) && UpgradeSnapshotsBegun(c):
 		return waits("for the record of saved snapshots to be cleared")
-	case unconvertedMembers(c) != "":
-		return waits("for the data of %s to be converted", unconvertedMembers(c))
+	case membersWithNewerStorage(c) != "":
+		return waits("for the data of %s to be converted", membersWithNewerStorage(c))
 	default:
 		return nil
 	}
 }
 
-func skipRefusal(wanted, has string) *reasons.Problem {
+func skippedMinorRefusal(wanted, has string) *reasons.Problem {
 	return Refusal(wanted, fmt.Sprintf("the cluster runs %s, and can be downgraded by only one minor version", has),
 		reasons.UseLaterRelease)
 }
@@ -152,14 +157,14 @@ func skipRefusal(wanted, has string) *reasons.Problem {
 // DowngradeRefusal says why etcd's downgrade cannot be enabled now; nil when it can.
 func DowngradeRefusal(c *state.Cluster) *reasons.Problem {
 	wanted := c.Version()
-	if minPatch := missingMinPatch(wanted); minPatch != "" {
+	if minPatch := requiredPatchRelease(wanted); minPatch != "" {
 		return Refusal(wanted, fmt.Sprintf("downgrading to a release before %s is not supported", minPatch),
 			reasons.UseThatReleaseOrLater)
 	}
-	why := WhyMinorMustWait(c)
+	why := WhyMinorChangeMustWait(c)
 	for _, m := range c.Members {
 		if has := OfMember(m); releases.Older(releases.NextMinor(wanted)+".999999", has) { // an upgrade was interrupted
-			return skipRefusal(wanted, has)
+			return skippedMinorRefusal(wanted, has)
 		}
 		if why == "" && releases.Minor(OfMember(m)) != c.Etcd.ClusterVersion {
 			why = fmt.Sprintf("%s runs etcd %s, but the cluster version is %s", m.Name,
@@ -172,8 +177,8 @@ func DowngradeRefusal(c *state.Cluster) *reasons.Problem {
 	return new(reasons.Wait(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting: "+why))
 }
 
-// unconvertedMembers names members whose data cannot be opened by the wanted minor yet.
-func unconvertedMembers(c *state.Cluster) string {
+// membersWithNewerStorage names members whose data cannot be opened by the wanted minor yet.
+func membersWithNewerStorage(c *state.Cluster) string {
 	var names []string
 	for _, m := range c.Members {
 		if m.Probe.Answered && releases.Older(releases.Minor(c.Version())+".999999", m.Probe.StorageVersion) {

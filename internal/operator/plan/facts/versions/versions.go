@@ -22,7 +22,7 @@ func ForStoppedMember(c *state.Cluster, m state.Member) string {
 	if last == "" {
 		last = LowestRunning(c)
 	}
-	if last == "" || releases.Minor(last) == releases.Minor(wanted) || mayRevertTo(c, last) {
+	if last == "" || releases.Minor(last) == releases.Minor(wanted) || mayRevertFromVersion(c, last) {
 		return wanted
 	}
 	if settled := c.Latch.Version; releases.Minor(settled) == releases.Minor(last) {
@@ -80,18 +80,18 @@ func versionThatRan(c *state.Cluster) string {
 	return latest
 }
 
-// mayRevertTo reports whether a member with this version may return to the desired version, which the cluster had
-// settled on. The latch records a version once the cluster version has followed it. When going one minor version down,
-// etcd's cluster version was therefore never higher; if that were wrong, etcd would refuse to start
+// mayRevertFromVersion reports whether a member with this version may return to the desired version, which the cluster
+// had settled on. The bootstrap record stores a version once the cluster version has followed it. When going one minor
+// version down, etcd's cluster version was therefore never higher; if that were wrong, etcd would refuse to start
 // (server/etcdserver/version/downgrade.go, MustDetectDowngrade). When going one up, a downgrade is being reverted, and
 // etcd can read what the lower version wrote.
-func mayRevertTo(c *state.Cluster, last string) bool {
+func mayRevertFromVersion(c *state.Cluster, last string) bool {
 	wanted, known := releases.Minor(c.Version()), c.Etcd.ClusterVersion
 	switch {
 	case releases.Minor(c.Latch.Version) != wanted:
 		return false
 	case releases.NextMinor(last) == wanted:
-		return MemberWithOldLog(c) == ""
+		return MemberWithIncompatibleWAL(c) == ""
 	default:
 		return releases.NextMinor(c.Version()) == releases.Minor(last) && (known == wanted || known == "")
 	}
@@ -108,8 +108,9 @@ const (
 	SnapshotMinor = "3.6"
 )
 
-// MemberWithOldLog names a member whose log the wanted version may not be able to read; empty when there is none.
-func MemberWithOldLog(c *state.Cluster) string {
+// MemberWithIncompatibleWAL names a member whose log the wanted version may not be able to read; empty when there is
+// none.
+func MemberWithIncompatibleWAL(c *state.Cluster) string {
 	// Ask for the whole minor version, because any of its patch releases can follow without another check.
 	affected := releases.UnreadableOldLog.Affects(releases.Minor(c.Version()))
 	if !affected || (c.Latch.LogSince != "" && !releases.Older(c.Latch.LogSince, SnapshotMinor)) {
@@ -123,9 +124,11 @@ func MemberWithOldLog(c *state.Cluster) string {
 	return ""
 }
 
-// LogsSaved reports whether the members are saving, or have saved, the snapshots that an upgrade to etcd 3.7 needs, and
-// no member has written at etcd 3.5 since.
-func LogsSaved(c *state.Cluster) bool { return c.Latch.Saving || len(c.Latch.Snapshots) > 0 }
+// UpgradeSnapshotsBegun reports whether the members are saving, or have saved, the snapshots that an upgrade to etcd
+// 3.7 needs, and no member has written at etcd 3.5 since.
+func UpgradeSnapshotsBegun(c *state.Cluster) bool {
+	return c.Latch.Saving || len(c.Latch.Snapshots) > 0
+}
 
 // recordedVersion is the version that last ran on the member's data, or was about to; empty when it never had any.
 func recordedVersion(m state.Member) string {
@@ -158,6 +161,6 @@ func LowestRunning(c *state.Cluster) string {
 	return lowest
 }
 
-// missingMinPatch returns the oldest patch release of v's minor version that may be upgraded, if v is older than that
-// release. The result is empty otherwise.
-func missingMinPatch(v string) string { return releases.With(releases.Refuse).FixFor(v) }
+// requiredPatchRelease returns the oldest patch release of v's minor version that may be upgraded, if v is older than
+// that release. The result is empty otherwise.
+func requiredPatchRelease(v string) string { return releases.With(releases.Refuse).FixFor(v) }

@@ -11,8 +11,8 @@ import (
 // ClusterOwnsData reports whether the volumes and records should be deleted with the EtcdCluster.
 func ClusterOwnsData(c *state.Cluster) bool { return c.ReclaimPolicy() == "Delete" }
 
-// OwnersDiffer reports whether the owner of a volume or record does not match reclaimPolicy.
-func OwnersDiffer(c *state.Cluster) bool {
+// OwnersViolateReclaimPolicy reports whether the owner of a volume or record does not match reclaimPolicy.
+func OwnersViolateReclaimPolicy(c *state.Cluster) bool {
 	want := types.UID("")
 	if ClusterOwnsData(c) {
 		want = c.Object.UID

@@ -23,8 +23,8 @@ func MaxSize(c *state.Cluster) int64 {
 	return 0
 }
 
-// Unretired returns the volumes whose member is not recorded as removed (retired).
-func Unretired(volumes []state.Volume) []state.Volume {
+// WithoutRemovedMembers returns the volumes whose member is not recorded as removed (retired).
+func WithoutRemovedMembers(volumes []state.Volume) []state.Volume {
 	return slices.DeleteFunc(slices.Clone(volumes), func(v state.Volume) bool { return v.Retired })
 }
 
@@ -40,7 +40,7 @@ func InUse(c *state.Cluster) []state.Volume {
 	if r := c.ActiveReseed(); r != nil && r.Volume != nil {
 		list = append(list, *r.Volume)
 	}
-	return slices.DeleteFunc(append(list, Unretired(c.Leftovers.Volumes)...), func(v state.Volume) bool {
+	return slices.DeleteFunc(append(list, WithoutRemovedMembers(c.Leftovers.Volumes)...), func(v state.Volume) bool {
 		return v.Retired || v.Terminating || v.Rebound() || v.NeverBound()
 	})
 }
@@ -73,10 +73,10 @@ func WhyPVCOutdated(c *state.Cluster, owner string, v *state.Volume) string {
 	}
 }
 
-// ClassMismatch says that the volume has a different StorageClass than the spec; empty if it does not. A spec without a
-// class accepts any. Both the requested and the actual class count, so that an admission webhook that changes the class
-// does not cause endless relocations.
-func ClassMismatch(c *state.Cluster, v *state.Volume) string {
+// StorageClassMismatch says that the volume has a different StorageClass than the spec; empty if it does not. A spec
+// without a class accepts any. Both the requested and the actual class count, so that an admission webhook that changes
+// the class does not cause endless relocations.
+func StorageClassMismatch(c *state.Cluster, v *state.Volume) string {
 	wanted := ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")
 	if v == nil || wanted == "" || v.StorageClass == wanted || v.ActualStorageClass == wanted {
 		return ""

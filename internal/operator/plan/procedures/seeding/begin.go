@@ -13,9 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// ReportObstacle reports a limit in the spec that keeps the plan's source from being used, and whether there is one.
-func ReportObstacle(w *planner.Planner, loss state.QuorumLoss) bool {
-	why, do := quorumloss.Obstacle(w.Cluster, loss.ChosenSource())
+// ReportIfSourceDoesNotFit reports a limit in the spec that keeps the plan's source from being used, and whether there
+// is one.
+func ReportIfSourceDoesNotFit(w *planner.Planner, loss state.QuorumLoss) bool {
+	why, do := quorumloss.WhySourceDoesNotFit(w.Cluster, loss.ChosenSource())
 	if why != "" {
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery cannot begin: "+loss.Source+" "+why).Do(do).Within(0))
 	}
@@ -26,7 +27,7 @@ func ReportObstacle(w *planner.Planner, loss state.QuorumLoss) bool {
 // prevents the recovery.
 func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string) {
 	c := w.Cluster
-	if ReportObstacle(w, loss) {
+	if ReportIfSourceDoesNotFit(w, loss) {
 		return
 	}
 	// Until the spare volumes exist, the members keep running, because they still serve stale reads.
@@ -54,9 +55,9 @@ func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string
 		v1alpha1.ReasonRecovering, state.KindQuorumLoss.Traits().Words.Asked)
 }
 
-// PlanReseedStep plans a step of a restore or recovery. While a restore still fetches its data and the old cluster
-// keeps running, that happens in the background. Otherwise no later rule acts.
-func PlanReseedStep(w *planner.Planner, plan func(*planner.Planner)) {
+// PlanRestoreOrRecoveryStep plans a step of a restore or recovery. While a restore still fetches its data and the old
+// cluster keeps running, that happens in the background. Otherwise no later rule acts.
+func PlanRestoreOrRecoveryStep(w *planner.Planner, plan func(*planner.Planner)) {
 	if restores.Pending(w.Cluster) {
 		w.InBackground(plan)
 		return

@@ -22,22 +22,22 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// SeedVolume copies the chosen data to the new cluster's volume.
-func SeedVolume(w *planner.Planner, r *state.Reseed) {
+// FillNewVolume copies the chosen data to the new cluster's volume.
+func FillNewVolume(w *planner.Planner, r *state.Reseed) {
 	c := w.Cluster
-	in := launch.Seeded(c, *r)
+	in := launch.FirstMemberOfNewCluster(c, *r)
 	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
 	switch s := r.SeedPod; {
 	case c.OperatorImage == "":
 		w.Report(reasons.Wait(words.Activity, "the operator does not know its own image").
 			Do(reasons.SetImageFlag).Blocking(planner.Everything))
 	case r.Volume != nil && r.Volume.Terminating && s != nil:
-		RestartSeedPod(w, r, "the new PVC is being deleted")
+		RestartCopyPod(w, r, "the new PVC is being deleted")
 	case r.Volume != nil && r.Volume.Terminating:
 		w.Report(reasons.Wait(words.Activity, "the new PVC is being deleted and will then be recreated").
 			Blocking(planner.Everything))
 	case !r.HasVolume() && s != nil:
-		RestartSeedPod(w, r, "the new volume was deleted")
+		RestartCopyPod(w, r, "the new volume was deleted")
 	case !r.HasVolume() && r.Volume != nil:
 		// Invariant: the PVC has no PersistentVolume, so it holds no data.
 		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
@@ -57,39 +57,40 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 		}
 		w.Propose(planner.Creation, record, words.Activity, describeVolumeContent(r))
 	default:
-		followSeedPod(w, r)
+		awaitOrReplaceCopyPod(w, r)
 	}
 }
 
-// followSeedPod waits for the Pod that fills the new volume, or replaces that Pod if it has failed or is outdated.
-func followSeedPod(w *planner.Planner, r *state.Reseed) {
+// awaitOrReplaceCopyPod waits for the Pod that fills the new volume, or replaces that Pod if it has failed or is
+// outdated.
+func awaitOrReplaceCopyPod(w *planner.Planner, r *state.Reseed) {
 	c, words := w.Cluster, r.Words()
 	switch s := r.SeedPod; {
 	case s.Report != nil && s.Report.Minor != nil:
-		chooseVersion(w, r, *s.Report.Minor)
+		chooseVersionForBackup(w, r, *s.Report.Minor)
 	case r.Outgrown() > 0 && s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
-		RestartSeedPod(w, r, "its volume is being expanded")
+		RestartCopyPod(w, r, "its volume is being expanded")
 	case r.Outgrown() > 0: // space.GrowVolumes does that
 		w.Report(reasons.Wait(words.Activity, "the new volume must be expanded for a database of "+
 			state.FormatBytes(r.Outgrown())).Blocking(planner.Everything))
 	case s.Finished && c.Now.Before(s.Created.Add(quorumloss.HelperRetry)):
 		w.WakeAfter(s.Created.Add(quorumloss.HelperRetry).Sub(c.Now))
-		w.Report(reasons.Wait(words.Activity, seedPodFailure(r)+", and will be retried in a minute").
-			Do(fixOrGiveUp(c, r)).Blocking(planner.Everything).Brief())
+		w.Report(reasons.Wait(words.Activity, describeCopyPodFailure(r)+", and will be retried in a minute").
+			Do(fixOrCancelAdvice(c, r)).Blocking(planner.Everything).Brief())
 	case s.Finished:
-		RestartSeedPod(w, r, seedPodFailure(r))
+		RestartCopyPod(w, r, describeCopyPodFailure(r))
 	case s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
-		RestartSeedPod(w, r, "the spec has changed")
+		RestartCopyPod(w, r, "the spec has changed")
 	default:
-		reportSeedPod(w, r)
+		reportCopyPodProgress(w, r)
 	}
 }
 
-// chooseVersion records the release for a backup of this minor version, and then deletes the Pod that reported the
-// version, so that a new Pod restores the data.
-func chooseVersion(w *planner.Planner, r *state.Reseed, minor string) {
+// chooseVersionForBackup records the release for a backup of this minor version, and then deletes the Pod that reported
+// the version, so that a new Pod restores the data.
+func chooseVersionForBackup(w *planner.Planner, r *state.Reseed, minor string) {
 	if !member.AwaitsDataVersion(w.Cluster, *r) {
-		RestartSeedPod(w, r, "etcd "+r.Version+" was selected")
+		RestartCopyPod(w, r, "etcd "+r.Version+" was selected")
 		return
 	}
 	why := "no backup names a version"
@@ -100,8 +101,8 @@ func chooseVersion(w *planner.Planner, r *state.Reseed, minor string) {
 		r.Words().Activity, "spec.version is not set, and "+why)
 }
 
-// reportSeedPod says why the Pod that fills the new volume has not finished yet.
-func reportSeedPod(w *planner.Planner, r *state.Reseed) {
+// reportCopyPodProgress says why the Pod that fills the new volume has not finished yet.
+func reportCopyPodProgress(w *planner.Planner, r *state.Reseed) {
 	switch s := r.SeedPod; {
 	case s.Failure != "" && r.Kind() == state.KindTakeover:
 		reportFailedCopy(w, r)
@@ -110,20 +111,20 @@ func reportSeedPod(w *planner.Planner, r *state.Reseed) {
 	case s.Failure != "" && r.Kind() == state.KindRestore:
 		reportFailedRestore(w, r)
 	case s.Failure != "":
-		w.Report(reasons.Wait(v1alpha1.ReasonRecovering, seedPodFailure(r)+", and is being retried").
-			Do(fixOrGiveUp(w.Cluster, r)).Within(quorumloss.HelperRetry).Blocking(planner.Everything).Brief())
-	case r.Kind() == state.KindRestore && startsNormally(w.Cluster, r):
+		w.Report(reasons.Wait(v1alpha1.ReasonRecovering, describeCopyPodFailure(r)+", and is being retried").
+			Do(fixOrCancelAdvice(w.Cluster, r)).Within(quorumloss.HelperRetry).Blocking(planner.Everything).Brief())
+	case r.Kind() == state.KindRestore && copyPodStartsNormally(w.Cluster, r):
 		w.WakeAfter(s.Created.Add(quorumloss.UsualStartTime).Sub(w.Cluster.Now))
 		w.Report(reasons.Wait(r.Words().Activity, "Pod "+s.Pod+" is about to "+r.Words().Fill).About(s.Pod).
 			Blocking(planner.Everything))
 	default:
-		awaitSeedPod(w, r)
+		reportCopyPodWait(w, r)
 	}
 }
 
-// startsNormally reports whether the Pod that fills the new volume was created recently, and neither it nor its PVC
-// shows a problem.
-func startsNormally(c *state.Cluster, r *state.Reseed) bool {
+// copyPodStartsNormally reports whether the Pod that fills the new volume was created recently, and neither it nor its
+// PVC shows a problem.
+func copyPodStartsNormally(c *state.Cluster, r *state.Reseed) bool {
 	if v := r.Volume; v != nil && v.Problem() != nil && v.Problem().Cause != reasons.VolumeNotProvisioned {
 		return false
 	}
@@ -148,8 +149,8 @@ func describeVolumeContent(r *state.Reseed) string {
 	}
 }
 
-// WhySwitch says with which data the new cluster starts.
-func WhySwitch(r *state.Reseed) string {
+// DescribeNewClusterData says with which data the new cluster starts.
+func DescribeNewClusterData(r *state.Reseed) string {
 	switch s := r.SeedPod; {
 	case r.Empty():
 		return r.Words().Asked
@@ -209,13 +210,13 @@ func reportFailedCopy(w *planner.Planner, r *state.Reseed) {
 	}
 }
 
-// awaitSeedPod says what the Pod that fills the new volume is waiting for, and what an administrator can do.
-func awaitSeedPod(w *planner.Planner, r *state.Reseed) {
+// reportCopyPodWait says what the Pod that fills the new volume is waiting for, and what an administrator can do.
+func reportCopyPodWait(w *planner.Planner, r *state.Reseed) {
 	s, words := r.SeedPod, r.Words()
 	cannot := "Pod " + s.Pod + " cannot " + words.Fill + " yet: "
 	about := reasons.Wait(words.Activity, "Pod "+s.Pod+" is about to "+words.Fill).About(s.Pod).
 		Blocking(planner.Everything)
-	why, do := cannot+state.Truncate(s.Waiting, state.MaxQuoted), fixOrGiveUp(w.Cluster, r)
+	why, do := cannot+state.Truncate(s.Waiting, state.MaxQuoted), fixOrCancelAdvice(w.Cluster, r)
 	if s.Problem != nil {
 		why = cannot + s.Problem.Message
 	}
@@ -248,20 +249,20 @@ func hasKnownProblem(s *state.SeedPod) bool {
 	return s.Problem != nil && s.Problem.Cause != reasons.PodNotStarting
 }
 
-// fixOrGiveUp is the advice for a Pod whose problem has no known fix. Giving up can cost the data that the Pod would
-// bring, so it never comes first or alone.
-func fixOrGiveUp(c *state.Cluster, r *state.Reseed) reasons.Action {
+// fixOrCancelAdvice is the advice for a Pod whose problem has no known fix. Giving up can cost the data that the Pod
+// would bring, so it never comes first or alone.
+func fixOrCancelAdvice(c *state.Cluster, r *state.Reseed) reasons.Action {
 	return reasons.FixWhatPodShows.With(c.Object.Namespace, r.SeedPod.Pod).And(c.CancelAdvice(r))
 }
 
-// seedPodFailure says why a Pod that its kubelet does not start again has not brought the data.
-func seedPodFailure(r *state.Reseed) string {
+// describeCopyPodFailure says why a Pod that its kubelet does not start again has not brought the data.
+func describeCopyPodFailure(r *state.Reseed) string {
 	return "Pod " + r.SeedPod.Pod + " failed to " + r.Words().Fill + " (" +
 		state.Truncate(r.SeedPod.Waiting, state.MaxQuoted) + ")"
 }
 
-// RestartSeedPod deletes the Pod that fills the new volume, so that it is created again. That is safe at any time.
-func RestartSeedPod(w *planner.Planner, r *state.Reseed, why string) {
+// RestartCopyPod deletes the Pod that fills the new volume, so that it is created again. That is safe at any time.
+func RestartCopyPod(w *planner.Planner, r *state.Reseed, why string) {
 	if !r.SeedPod.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})
 	}
@@ -269,10 +270,10 @@ func RestartSeedPod(w *planner.Planner, r *state.Reseed, why string) {
 		Blocking(planner.Everything))
 }
 
-// CancelReseed rolls back a restore or recovery that the spec no longer asks for. Invariant: the bootstrap record (the
-// latch) still belongs to the old cluster, and the volume was created for this record, so it only holds a copy of the
-// source.
-func CancelReseed(w *planner.Planner, r *state.Reseed) {
+// CancelRestoreOrRecovery rolls back a restore or recovery that the spec no longer asks for. Invariant: the bootstrap
+// record (the latch) still belongs to the old cluster, and the volume was created for this record, so it only holds a
+// copy of the source.
+func CancelRestoreOrRecovery(w *planner.Planner, r *state.Reseed) {
 	activity, why := r.Words().Activity, r.Words().Edited
 	if r.SeedPod != nil && !r.SeedPod.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})

@@ -74,7 +74,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 	case len(wrong) > 0:
 		w.Report(alarm(": the data of " + state.JoinNames(wrong) + " differs from the majority's").
 			Then("etcd rejects writes until that member is replaced"))
-	case c.Etcd.Hashing && (a.ID == 0 || !health.MajorityAgrees(c)):
+	case c.Etcd.Hashing && (a.ID == 0 || !health.MajorityHasSameData(c)):
 		w.Report(unsettled.Then("The operator is comparing the members' data"))
 	default:
 		w.Report(reasons.DataDiffers.About(a.Member).Do(corruptionAdvice(c)))
@@ -97,7 +97,7 @@ func alarmConcernsRecoveredData(c *state.Cluster, a state.Alarm) bool {
 // are several voters, and all hold identical data up to the same last revision.
 func canDisarmCorruptionAlarm(c *state.Cluster, a state.Alarm) bool {
 	if a.ID != 0 {
-		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && health.MajorityAgrees(c)
+		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && health.MajorityHasSameData(c)
 	}
 	voters := c.Voters()
 	return c.Etcd.Listed && len(voters) > 1 && c.CountAgreeingVoters() == len(voters) && !state.RevisionsDiffer(voters)

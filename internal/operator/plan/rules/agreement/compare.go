@@ -32,11 +32,11 @@ func HashData(w *planner.Planner) {
 // is due when a member has started without etcd's initial corruption check, among other reasons.
 func CompareData(w *planner.Planner) {
 	c := w.Cluster
-	switch hashed, passed := procedures.HashedVoters(c), procedures.PassedComparison(c); {
+	switch hashed, passed := procedures.VotersWithDataHash(c), procedures.MembersPassingHashCheck(c); {
 	case c.DataDiffers():
 		// Once the corruption alarm is raised, the data is recorded as compared. An administrator may disarm the alarm to
 		// accept the data, and a new comparison would raise the alarm again.
-		procedures.RecordCompared(w, c.Voters())
+		procedures.RecordHashCheckDone(w, c.Voters())
 	case len(hashed) > 1 && c.CountAgreeingVoters() < len(hashed):
 		raiseAlarmOrReportDifference(w, onlyMemberWithDifferentData(c, hashed))
 	case len(hashed) == 0 && c.Remembered().HashesDiffer && c.VoterCount() > 1: // until new hashes disprove it
@@ -48,7 +48,7 @@ func CompareData(w *planner.Planner) {
 		w.WakeAfter(comparisonPoll)
 	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
 	case len(passed) > 0:
-		procedures.RecordCompared(w, passed)
+		procedures.RecordHashCheckDone(w, passed)
 	case c.Etcd.ComparisonErr != "":
 		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the members' data could not be compared: "+c.Etcd.ComparisonErr).Then("This will be retried"))

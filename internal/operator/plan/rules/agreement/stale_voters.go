@@ -54,5 +54,5 @@ func staleVotersAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if len(sound) < quorum.Majority(c.VoterCount()) {
 		return reasons.CopyDataToNewCluster
 	}
-	return reasons.ReplaceStaleMember.With(remedy.RequestReplacement(c, m))
+	return reasons.ReplaceStaleMember.With(remedy.ReplaceCommand(c, m))
 }

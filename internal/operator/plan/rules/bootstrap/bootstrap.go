@@ -32,7 +32,7 @@ func FormCluster(w *planner.Planner) {
 	switch {
 	case c.Latch == nil && len(c.Members) > 0:
 		recreateBootstrapRecord(w)
-	case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:
+	case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.WithoutRemovedMembers(c.Leftovers.Volumes)) > 0:
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming,
 			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(missingPVCsAdvice(c)).
 			Blocking(planner.Everything))

@@ -22,11 +22,11 @@ import (
 // later, proves that the cluster had formed.
 func recreateBootstrapRecord(w *planner.Planner) {
 	c := w.Cluster
-	origins := map[health.Origin]bool{}
+	origins := map[health.BootstrapOrigin]bool{}
 	// etcd never raises its cluster version above the lowest version that a member runs.
 	formed, version := false, cmp.Or(versions.LowestRunning(c), c.Version())
 	for _, m := range c.Members {
-		o := health.OriginOf(m)
+		o := health.BootstrapOriginOf(m)
 		origins[o] = true
 		latch := bootstrapRecordFor(c, o, version)
 		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
@@ -34,7 +34,8 @@ func recreateBootstrapRecord(w *planner.Planner) {
 			func(in state.Incarnation) bool { return in.MemberID == m.ID })
 	}
 	if len(origins) > 1 {
-		w.Report(reasons.Wait(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+remedy.ListByBootstrap(c)).
+		w.Report(reasons.Wait(v1alpha1.ReasonWrongClusterID,
+			"found data from several clusters: "+remedy.DescribeVolumesByBootstrap(c)).
 			Do(reasons.ChooseOneCluster.With(metadata.LatchName(c.Object.Name), remedy.RemoveClusterLabel)).
 			Blocking(planner.Everything))
 		return
@@ -55,7 +56,7 @@ func recreateBootstrapRecord(w *planner.Planner) {
 	}
 }
 
-func bootstrapRecordFor(c *state.Cluster, o health.Origin, version string) state.Latch {
+func bootstrapRecordFor(c *state.Cluster, o health.BootstrapOrigin, version string) state.Latch {
 	return records.NewLatchWith(withOriginalNamespace(c), o.Generation, o.Token, o.Size, version,
 		bootstrappedWithTLS(c, o))
 }
@@ -71,10 +72,10 @@ func withOriginalNamespace(c *state.Cluster) *v1alpha1.EtcdCluster {
 // bootstrappedWithTLS reports whether the first members had https peer URLs, which is needed to recreate a lost
 // bootstrap ConfigMap. The members' URLs may have changed since then, but the cluster ID that was derived from them has
 // not.
-func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
+func bootstrappedWithTLS(c *state.Cluster, o health.BootstrapOrigin) bool {
 	plainID := records.NewLatchWith(c.Object, o.Generation, o.Token, o.Size, c.Version(), false).ClusterID
 	return metadata.WantsTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return health.OriginOf(m) == o && (slices.ContainsFunc(trust.RecordedPeerURLs(m), metadata.PlainURL) ||
+		return health.BootstrapOriginOf(m) == o && (slices.ContainsFunc(trust.RecordedPeerURLs(m), metadata.PlainURL) ||
 			(m.Volume != nil && m.Volume.ClusterID == plainID) || (m.Pod != nil && m.Pod.ClusterID == plainID))
 	})
 }

@@ -72,7 +72,7 @@ func recordFirstWorkingTemplate(w *planner.Planner) {
 // templateOf returns the template from which the member's Pod was created. The member must have a Pod.
 func templateOf(c *state.Cluster, m state.Member) string {
 	class := c.Object.Spec.Storage.StorageClassName
-	if volumes.ClassMismatch(c, m.Volume) != "" {
+	if volumes.StorageClassMismatch(c, m.Volume) != "" {
 		class = &m.Volume.ActualStorageClass
 	}
 	return member.Template(m.Pod.Applied, class)
@@ -93,7 +93,7 @@ func updateLastWorkingTemplate(w *planner.Planner) bool {
 		if canaries := c.Latch.Canaries; canaries.Has(m.Name) && canaries.Since.After(since) {
 			since = canaries.Since // a resize does not interrupt its readiness
 		}
-		switch at, proven := since.Add(c.MinReady()), templates.ProvenBy(c, m); {
+		switch at, proven := since.Add(c.MinReady()), templates.TemplateVerifiedBy(c, m); {
 		case proven == c.Latch.Template:
 		case at.After(c.Now):
 			w.WaitUntil(at)
@@ -105,7 +105,7 @@ func updateLastWorkingTemplate(w *planner.Planner) bool {
 }
 
 // chooseCanaries decides which members try the spec's new Pod template, and which return to the last template that
-// worked. In a normal rollout, procedures.MakeCanary chooses the voter instead.
+// worked. In a normal rollout, procedures.MayChangeOrMakeCanary chooses the voter instead.
 func chooseCanaries(w *planner.Planner) {
 	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
 	if hash := specHash(c); canaries.Spec != hash {
@@ -136,7 +136,7 @@ func chooseCanaries(w *planner.Planner) {
 		canaries.Attempt = true
 	case templates.RolloutHeld(c) && !canaries.Rescued:
 		setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
-			return m.Pod != nil && templates.TryingSpec(c, m)
+			return m.Pod != nil && templates.IsTryingNewSpec(c, m)
 		})), false)
 	case !templates.RolloutHeld(c) && canaryAmongStartingMembers(c) != "":
 		setCanaries(w, []string{canaryAmongStartingMembers(c)}, false)
@@ -193,10 +193,10 @@ func revertFailedCanaries(w *planner.Planner, failures []startFailure) {
 
 func mustRevertCanary(w *planner.Planner, f startFailure) bool {
 	c := w.Cluster
-	switch learner := templates.SeparatingLearner(c); {
+	switch learner := templates.LearnerAwaitingSpread(c); {
 	case c.Latch.Canaries.Rescued, f.slow && learner != nil && learner.Name == f.name:
 		return hasFailedLongEnough(w, f)
-	case templates.UrgentWork(c) != "", otherVoterDown(c, f.name), f.badData:
+	case templates.WorkBlockingRollout(c) != "", otherVoterDown(c, f.name), f.badData:
 		return true
 	case templates.AnyColocated(c):
 		return !c.Latch.Canaries.Attempt || !f.slow || hasFailedLongEnough(w, f)
@@ -253,7 +253,7 @@ func ReportHeldRollout(w *planner.Planner) {
 	if !templates.RolloutHeld(c) || !templates.SpecValid(c) {
 		return
 	}
-	if m := templates.AttemptingVoter(c); m != nil {
+	if m := templates.VoterRequestingNode(c); m != nil {
 		reportVoterAwaitingNewNode(w, *m)
 		return
 	}
@@ -263,8 +263,8 @@ func ReportHeldRollout(w *planner.Planner) {
 	switch at, retried := templates.RolloutRetryAt(canaries); {
 	case !retried:
 		p = p.Do(reasons.RetryRollout.With(c.Object.Name, c.Object.Namespace))
-	case templates.UrgentWork(c) != "":
-		p = p.Then("It continues after " + templates.UrgentWork(c))
+	case templates.WorkBlockingRollout(c) != "":
+		p = p.Then("It continues after " + templates.WorkBlockingRollout(c))
 	case colocated != nil:
 		p = explainAntiAffinityConflict(w, p, *colocated)
 	default:

@@ -125,7 +125,7 @@ func isAboutToGetNewTemplate(c *state.Cluster, m state.Member) bool {
 	if !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued || c.Ephemeral() || m.Pod.Running {
 		return false
 	}
-	return templates.PodOutdated(c, m) || drift.StuckAfterPatch(c, m)
+	return templates.PodOutdated(c, m) || drift.StuckAfterImagePatch(c, m)
 }
 
 // podStartFailure returns why the member's Pod cannot run, based on what Kubernetes reports about it; nil if the Pod
@@ -142,7 +142,7 @@ func podStartFailure(c *state.Cluster, m state.Member) *startFailure {
 		problem = new(problem.Do(templates.CrashAdvice(c, m, *problem)))
 	}
 	silent := (!p.Running && p.LastExit == nil) || (p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.WasReady &&
-		!health.IsLoading(c, m) && !m.Probe.Answered && c.Etcd.Serving)
+		!health.IsLoadingData(c, m) && !m.Probe.Answered && c.Etcd.Serving)
 	return toStartFailure(c, problem, p.Created, silent, m.Name+" "+m.Reason)
 }
 

@@ -15,7 +15,7 @@ import (
 // learnerTryingNewAntiAffinity names a learner that is about to get its Pod, and tries the spec's new anti-affinity or
 // spread constraints although the rollout is on hold. It is empty if there is none, or if the spec has just failed.
 func learnerTryingNewAntiAffinity(c *state.Cluster) string {
-	l := templates.SeparatingLearner(c)
+	l := templates.LearnerAwaitingSpread(c)
 	if l == nil || l.Pod != nil || !templates.SpecValid(c) {
 		return ""
 	}
@@ -30,7 +30,7 @@ func learnerTryingNewAntiAffinity(c *state.Cluster) string {
 // anti-affinity or spread constraints, and what to do.
 func explainAntiAffinityConflict(w *planner.Planner, p reasons.Problem, m state.Member) reasons.Problem {
 	c, move := w.Cluster, m.Volume.PV.Move
-	if templates.AsksForNodes(c) {
+	if templates.RolloutAwaitsNewNodes(c) {
 		return explainWaitForNewNode(w, p, m)
 	}
 	if move.NodeClosed && !move.NewNodeHelps {

@@ -29,12 +29,12 @@ func lostCAAdvice(c *state.Cluster) reasons.Action {
 func membersWithDataOnlyInPods(c *state.Cluster) []string {
 	var names []string
 	for _, m := range c.Members {
-		if (m.Pod != nil || m.Volume != nil) && health.WhyEndangered(c, m) != "" {
+		if (m.Pod != nil || m.Volume != nil) && health.WhyLostIfPodStops(c, m) != "" {
 			names = append(names, m.Name)
 		}
 	}
 	for _, p := range c.Leftovers.Pods {
-		if remedy.HoldsLostVolume(c, p) {
+		if remedy.PodHoldsDeletedPVC(c, p) {
 			names = append(names, p.Name)
 		}
 	}

@@ -65,7 +65,7 @@ func reportExpiry(w *planner.Planner, cert state.Certificate, signer state.CA, d
 func renewalAdvice(c *state.Cluster, name state.CertificateName, cert state.Certificate) reasons.Action {
 	switch {
 	case ptr.Deref(c.Object.Spec.Paused, false):
-		return remedy.MostPromising(c)
+		return remedy.MostPromisingAction(c)
 	case cert.External.NotIssued != "":
 		return reasons.FixRenewal.With(cert.External.NotIssued)
 	case metadata.TLSMode(c.Object) == v1alpha1.TLSCertManager:

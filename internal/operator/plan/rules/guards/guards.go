@@ -38,7 +38,7 @@ func Deleting(w *planner.Planner) {
 	if w.Cluster.Object.DeletionTimestamp.IsZero() {
 		return
 	}
-	procedures.ReleaseData(w)
+	procedures.RemoveDataOwnerReferences(w)
 	w.Report(reasons.Wait(v1alpha1.ReasonDeleting,
 		"the cluster is being deleted; Kubernetes garbage-collects the objects that it owns").Blocking(planner.Everything))
 	w.End()
@@ -50,7 +50,7 @@ func Paused(w *planner.Planner) {
 	if !ptr.Deref(c.Object.Spec.Paused, false) {
 		return
 	}
-	procedures.ReleaseData(w)
+	procedures.RemoveDataOwnerReferences(w)
 	p := reasons.Wait(v1alpha1.ReasonPaused, "spec.paused is set: the operator changes nothing until it is removed")
 	if d := c.PDB; d != nil && c.Etcd.Listed && d.MinAvailable > procedures.ProtectedMajority(c.VoterCount()) {
 		p.Next = "A member was being changed, so the PodDisruptionBudget blocks node drains during the pause"
@@ -217,7 +217,7 @@ func NoMajority(w *planner.Planner) {
 		return
 	}
 	var p reasons.Problem
-	switch starting, first := restores.FirstStart(c); {
+	switch starting, first := restores.FirstStartCondition(c); {
 	case len(c.Members) == 0 && len(c.Leftovers.Foreign) > 0:
 		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "no member has a usable Pod or PVC").Blocking(planner.Everything)
 	case len(c.Members) == 0:
@@ -249,7 +249,7 @@ func pvcNamesInUse(c *state.Cluster) []string {
 			names = append(names, m.Volume.Name)
 		}
 	}
-	for _, v := range volumes.Unretired(c.Leftovers.Volumes) {
+	for _, v := range volumes.WithoutRemovedMembers(c.Leftovers.Volumes) {
 		names = append(names, v.Name)
 	}
 	return names
@@ -266,7 +266,7 @@ func unreadableBootstrapRecordAdvice(c *state.Cluster) reasons.Action {
 		slices.ContainsFunc(c.Reseeds, unfinished) {
 		return reasons.NoAction
 	}
-	return reasons.DeleteOnlyLatch.With(name, remedy.ListByBootstrap(c))
+	return reasons.DeleteOnlyLatch.With(name, remedy.DescribeVolumesByBootstrap(c))
 }
 
 // usesTLS reports whether a record or a Pod shows that the cluster uses TLS, or has begun to.
@@ -275,7 +275,7 @@ func usesTLS(c *state.Cluster) bool {
 		return true
 	}
 	secure := func(v state.Volume) bool { return metadata.SecureURL(v.PeerURL) }
-	if c.Latch == nil && slices.ContainsFunc(volumes.Unretired(c.Leftovers.Volumes), secure) {
+	if c.Latch == nil && slices.ContainsFunc(volumes.WithoutRemovedMembers(c.Leftovers.Volumes), secure) {
 		return true
 	}
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool {

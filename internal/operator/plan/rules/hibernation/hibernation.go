@@ -155,13 +155,13 @@ func problemPreventingStop(c *state.Cluster, m state.Member) *reasons.Problem {
 // wakeClusterAdvice is the advice for a member that must not be stopped. The member is only replaced while the cluster
 // is awake, and not always automatically.
 func wakeClusterAdvice(c *state.Cluster, m state.Member) reasons.Action {
-	switch why := health.WhyEndangered(c, m); {
+	switch why := health.WhyLostIfPodStops(c, m); {
 	case why == "" && m.Volume == nil: // it is there, but cannot be read
 		return reasons.WakeUntilReadable
 	case why != "" && health.IsReplaceable(c, m):
 		return reasons.WakeUntilReplaced
 	}
-	return reasons.WakeAndReplace.With(remedy.RequestReplacement(c, m))
+	return reasons.WakeAndReplace.With(remedy.ReplaceCommand(c, m))
 }
 
 // reportHibernated reports that all Pods have terminated, and what is deferred until the cluster wakes.

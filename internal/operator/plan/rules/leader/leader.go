@@ -34,7 +34,8 @@ func MoveFromUnfit(w *planner.Planner) {
 		return
 	}
 	to := leadership.Successor(c, *leader, false)
-	if to == nil || !leadership.MeritOf(c, *to).FarAbove(leadership.MeritOf(c, *leader)) || !confirmFollowersConnected(w) {
+	if to == nil || !leadership.LeaderScoreOf(c, *to).FarAbove(leadership.LeaderScoreOf(c, *leader)) ||
+		!confirmFollowersConnected(w) {
 		return
 	}
 	why := leader.Name + " is slow"
@@ -127,7 +128,7 @@ func whyLeaderTransferMustWait(w *planner.Planner, leader state.Member) string {
 // confirmFollowersConnected reports whether the followers are connected to each other, so that any of them could lead.
 // If not, it reports the missing connection as a note.
 func confirmFollowersConnected(w *planner.Planner) bool {
-	missing := procedures.AwaitLinks(w, w.Cluster.Etcd.Leader, v1alpha1.ReasonMovingLeader)
+	missing := procedures.AwaitFollowerConnections(w, w.Cluster.Etcd.Leader, v1alpha1.ReasonMovingLeader)
 	if missing != "" {
 		w.Report(reasons.Note(v1alpha1.ReasonMovingLeader,
 			"before leadership is transferred from "+w.Cluster.LeaderName()+", "+missing).Of(w.Cluster.LeaderName()))
@@ -142,7 +143,7 @@ func whyCannotLead(c *state.Cluster, leader, m state.Member) string {
 		return "it " + m.Reason
 	case traffic.TooSlowToLead(c, m):
 		return "it is slow, or requests were while it led"
-	case !leadership.StaysInPlace(c, m) || leadership.MeritOf(c, m) <= leadership.MeritOf(c, leader):
+	case !leadership.IsStableVoter(c, m) || leadership.LeaderScoreOf(c, m) <= leadership.LeaderScoreOf(c, leader):
 		return "it or its node is about to stop"
 	case wouldBeRestartedEvenAsLeader(c, m):
 		return "it must be restarted or replaced first: " + drift.NeedOf(c, m).Why
@@ -156,9 +157,9 @@ func whyCannotLead(c *state.Cluster, leader, m state.Member) string {
 func wouldBeRestartedEvenAsLeader(c *state.Cluster, m state.Member) bool {
 	leading := *c
 	leading.Etcd.Leader = m.ID
-	next, _ := drift.NextToChange(&leading)
+	next, _ := drift.NextVoterToChange(&leading)
 	stalled := !c.AllVotersHealthy() || c.VoterCount() < c.Replicas()
-	return (next.ID == m.ID && !stalled) || trust.RejectsJoiners(c, m)
+	return (next.ID == m.ID && !stalled) || trust.RejectsNewMembers(c, m)
 }
 
 // isCutOffFromAnotherFollower reports whether the follower is known to have lost its connection to another follower.

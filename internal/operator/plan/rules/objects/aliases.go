@@ -30,15 +30,15 @@ func ApplyAliasEndpoints(w *planner.Planner) {
 		return
 	}
 	paused := ptr.Deref(c.Object.Spec.Paused, false)
-	wanted := aliases.DNSProbe(c)
+	wanted := aliases.DNSProbeAliases(c)
 	for _, a := range c.Aliases {
-		if (paused && aliases.HasSlice(c, a)) || (!paused && needsEndpointSlice(c, a)) {
+		if (paused && aliases.HasEndpointSlice(c, a)) || (!paused && needsEndpointSlice(c, a)) {
 			wanted = append(wanted, aliasForEndpointSlice(a))
 		}
 		if a.Foreign {
 			w.WakeAfter(aliasPoll)
 		}
-		if len(a.Others) > 0 && !aliases.HasSlice(c, a) && c.Now.Sub(c.Latch.Since) < time.Minute {
+		if len(a.Others) > 0 && !aliases.HasEndpointSlice(c, a) && c.Now.Sub(c.Latch.Since) < time.Minute {
 			w.WakeAfter(switchPoll)
 		}
 	}
@@ -50,7 +50,7 @@ func ApplyAliasEndpoints(w *planner.Planner) {
 // needsEndpointSlice reports whether the alias should have an EndpointSlice now.
 func needsEndpointSlice(c *state.Cluster, a state.Alias) bool {
 	switch {
-	case !aliases.MayRoute(c, a):
+	case !aliases.MayRouteToMembers(c, a):
 		return false
 	case !a.Foreign:
 		return a.Headless
@@ -59,7 +59,7 @@ func needsEndpointSlice(c *state.Cluster, a state.Alias) bool {
 	case c.RollingBack() && a.Headless && len(a.Others) > 0: // the source's members need their names to find each other
 		return false
 	// Invariant: the operator never splits the clients of a Service that leads elsewhere between two clusters.
-	case len(a.Others) > 0 && !aliases.HasSlice(c, a):
+	case len(a.Others) > 0 && !aliases.HasEndpointSlice(c, a):
 		return false
 	default:
 		return true

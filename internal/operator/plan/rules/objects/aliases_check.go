@@ -21,7 +21,7 @@ func CheckForeignAliases(c *state.Cluster, report planner.Reporter) {
 		case len(a.Others) > 0 && c.Etcd.Serving: // until then, the source's endpoints may still be disappearing
 			report(reasons.SourceReachable.With(fmt.Sprintf("Service %s leads to %s", a.Name, state.Abbreviate(a.Others))).
 				Do(reasons.StopSourceBehindAlias.With(cmp.Or(a.StopOthers, "delete its Pods or endpoints"))))
-		case a.Switch != "" && !aliases.MayRoute(c, a):
+		case a.Switch != "" && !aliases.MayRouteToMembers(c, a):
 			p := reasons.AliasNotSwitched.About(a.Name).Do(reasons.RemoveOrSwitchAlias.With(a.Switch))
 			if c.TookOver() { // the source has stopped, so the alias's clients fail
 				p = p.Within(0)
@@ -30,10 +30,10 @@ func CheckForeignAliases(c *state.Cluster, report planner.Reporter) {
 		}
 		switch {
 		case len(a.PodNames) == 0:
-		case !aliases.MayRoute(c, a):
+		case !aliases.MayRouteToMembers(c, a):
 			report(reasons.PodNamesWithoutTakeover.About(a.Name))
 		case a.Manager.Kind != "":
-			report(reasons.PodNamesWithheld.With(aliases.ManagerDanger(a)).Do(aliases.ManagerAdvice(c, a)))
+			report(reasons.PodNamesWithheld.With(aliases.WhyPodNamesUnsafe(a)).Do(aliases.UnsafePodNamesAdvice(c, a)))
 		}
 	}
 }

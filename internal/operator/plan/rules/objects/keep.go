@@ -30,12 +30,12 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 			Aliases: operatorOwnedAliases(c),
 			Prune:   noMemberRelocates(c) || c.ActiveReseed().Kind() == state.KindTakeover,
 			Avoid:   excludeMembersFromServices(w), Terminating: ordinalsOfTerminatingEndpoints(c),
-			StandIn: health.HasStandIn(c), HTTPPorts: http})
+			StandIn: health.OnlyMemberHasStandIn(c), HTTPPorts: http})
 	}
 	w.Ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})
 	w.Ensure(steps.ApplyMetadata{})
 	applyOwnerReferences(w)
-	procedures.ReleaseData(w)
+	procedures.RemoveDataOwnerReferences(w)
 	for _, m := range c.Members {
 		if m.Volume != nil && m.Pod != nil && recordedNodeOrPVOutdated(m) {
 			w.Ensure(steps.RecordPlacement{
@@ -45,7 +45,7 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 		if record, differs := nodeDrainRecordUpdate(c, m); differs {
 			w.Ensure(record)
 		}
-		if trust.PeerURLUnrecorded(m) {
+		if trust.HTTPSPeerURLUnrecorded(m) {
 			w.Ensure(steps.RecordPeerURL{Volume: m.Volume.Name, PeerURL: m.PeerURL})
 		}
 		if m.Pod != nil && m.Pod.Owner == "" && !m.Pod.Terminating {
@@ -66,7 +66,7 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 // noMemberRelocates reports whether no member is about to be replaced or relocated: its Service, whose address clients
 // know, stays meanwhile.
 func noMemberRelocates(c *state.Cluster) bool {
-	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.MustMoveDown(c, m) })
+	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.MustMoveToLowerOrdinal(c, m) })
 	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
 }
 
@@ -80,7 +80,7 @@ func ordinalsWithMemberService(c *state.Cluster) []int {
 	for _, m := range c.Voters() {
 		slots = append(slots, m.Slot)
 	}
-	if health.HasStandIn(c) {
+	if health.OnlyMemberHasStandIn(c) {
 		slots = append(slots, 0)
 	}
 	slices.Sort(slots)
@@ -90,7 +90,7 @@ func ordinalsWithMemberService(c *state.Cluster) []int {
 // operatorOwnedAliases returns the aliases (extra Service names) whose Service the operator creates, because no one
 // else has. Until the cluster has formed, that is at most the name with which a takeover tests DNS.
 func operatorOwnedAliases(c *state.Cluster) []state.Alias {
-	own := aliases.DNSProbe(c)
+	own := aliases.DNSProbeAliases(c)
 	for _, a := range c.Aliases {
 		if !a.Foreign && c.Formed() {
 			own = append(own, a)
@@ -117,7 +117,7 @@ func recordedNodeOrPVOutdated(m state.Member) bool {
 // applyOwnerReferences makes the EtcdCluster the owner of the volumes and the records if reclaimPolicy is Delete. If
 // they have no owner, it keeps other tools from mistaking them for their own.
 func applyOwnerReferences(w *planner.Planner) {
-	if differ := volumes.OwnersDiffer(w.Cluster); (differ && volumes.ClusterOwnsData(w.Cluster)) ||
+	if differ := volumes.OwnersViolateReclaimPolicy(w.Cluster); (differ && volumes.ClusterOwnsData(w.Cluster)) ||
 		(!differ && prunableByOtherTools(w.Cluster)) {
 		w.Ensure(steps.ApplyOwners{Owned: volumes.ClusterOwnsData(w.Cluster)})
 	}

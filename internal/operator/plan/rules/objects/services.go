@@ -32,7 +32,7 @@ func excludeMembersFromServices(w *planner.Planner) []int {
 			w.WakeAfter(labelPoll)
 		}
 	}
-	others := traffic.LeftForClients(c.Voters(), avoid)
+	others := traffic.VotersLeftForClients(c.Voters(), avoid)
 	labeled := slices.DeleteFunc(slices.Clone(others), func(m state.Member) bool {
 		return m.Pod.Clients != state.ClientsAllowed
 	})
@@ -68,7 +68,7 @@ func isNextToLeaveInScaleDown(c *state.Cluster, m state.Member) bool {
 // clientRoutingLabelValue returns the value of the Pod label that says whether the Services may send clients to the
 // member. The label is never removed, because a Service may still select by it.
 func clientRoutingLabelValue(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
-	switch avoided := traffic.Includes(avoid, m); {
+	switch avoided := traffic.ContainsMember(avoid, m); {
 	case avoided && neverHadClients(m):
 		return ""
 	case avoided:
@@ -87,12 +87,12 @@ func neverHadClients(m state.Member) bool {
 }
 
 // votersToExcludeFromServices returns the voters that the Services should leave out: the slow ones and, within the
-// limit of traffic.MaxAvoided, a voter that is being defragmented or is the next to be removed.
+// limit of traffic.MaxVotersOutOfServices, a voter that is being defragmented or is the next to be removed.
 func votersToExcludeFromServices(c *state.Cluster) []state.Member {
 	avoid := traffic.SlowVotersToAvoid(c)
 	for _, m := range c.Members {
-		if (m.AwaitsDefragmentation() || isNextToLeaveInScaleDown(c, m)) && len(avoid) < traffic.MaxAvoided(c) &&
-			!traffic.Includes(avoid, m) {
+		if (m.AwaitsDefragmentation() || isNextToLeaveInScaleDown(c, m)) && len(avoid) < traffic.MaxVotersOutOfServices(c) &&
+			!traffic.ContainsMember(avoid, m) {
 			avoid = append(avoid, m)
 		}
 	}

@@ -60,7 +60,7 @@ func placeholdersForReplacements(w *planner.Planner) (wanted []placeholderAltern
 	c := w.Cluster
 	var leaving []state.Member
 	for _, m := range c.Voters() {
-		switch at, needed := health.PlaceholderDue(c, m); {
+		switch at, needed := health.PlaceholderPodDueAt(c, m); {
 		case !needed:
 		case at.After(c.Now):
 			w.WakeAfter(at.Sub(c.Now))
@@ -71,7 +71,7 @@ func placeholdersForReplacements(w *planner.Planner) (wanted []placeholderAltern
 	for _, m := range leaving {
 		// Invariant: a placeholder Pod preempts other workloads only when the new member's Pod would too, and the replacement
 		// follows at once.
-		preempts := health.AwaitsOnlyProof(c, m) && c.ReplacementDryRun.Passes()
+		preempts := health.AwaitsOnlyPlaceholderPod(c, m) && c.ReplacementDryRun.Passes()
 		spec := state.PlaceholderRequest{Member: m.Name, Leaving: state.Names(leaving), Preempts: preempts}
 		spec.HasRoom = len(leaving) == 1 && member.HasRoomWithoutPreemption(c, state.Replacement)
 		var list placeholderAlternatives
@@ -87,7 +87,7 @@ func placeholdersForReplacements(w *planner.Planner) (wanted []placeholderAltern
 }
 
 func placeholdersForAntiAffinity(c *state.Cluster) (wanted []placeholderAlternatives) {
-	if !templates.AsksForNodes(c) || templates.AttemptingVoter(c) != nil {
+	if !templates.RolloutAwaitsNewNodes(c) || templates.VoterRequestingNode(c) != nil {
 		return nil
 	}
 	moving := c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.PV.MustMove() })

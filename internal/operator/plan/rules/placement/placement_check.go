@@ -18,7 +18,7 @@ import (
 // The warning appears during other work too, which may be stalled.
 func CheckMajorityOnOneNode(c *state.Cluster, report planner.Reporter) {
 	movable := c.MembersWith(func(m state.Member) bool {
-		return slices.Contains(c.Movable, m.Name) && health.WhyEndangered(c, m) == ""
+		return slices.Contains(c.Movable, m.Name) && health.WhyLostIfPodStops(c, m) == ""
 	})
 	if len(movable) == 0 || !c.AllVotersHealthy() {
 		return
@@ -51,7 +51,7 @@ func CheckTopologySpread(c *state.Cluster, report planner.Reporter) {
 	do := reasons.AddNodesToSpread.With(apart, c.Object.Name, follower.Name, c.Object.Namespace)
 	switch {
 	case c.Spare != "":
-		do = reasons.MoveMemberToSpread.With(c.Spare, remedy.RequestReplacement(c, follower))
+		do = reasons.MoveMemberToSpread.With(c.Spare, remedy.ReplaceCommand(c, follower))
 	case node != "" && canMoveToNewNodes(c):
 		do = do.And(reasons.RequireSeparateNodes)
 	}

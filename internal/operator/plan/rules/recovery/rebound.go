@@ -19,15 +19,15 @@ import (
 // compared.
 func HandleReboundVolumes(w *planner.Planner) {
 	c := w.Cluster
-	rebound := health.ReboundVoters(c)
+	rebound := health.VotersOnRestoredPVs(c)
 	if len(rebound) == 0 {
 		return
 	}
-	notice := health.ReboundNotice(c, state.Names(rebound))
+	notice := health.RestoredPVNotice(c, state.Names(rebound))
 	switch {
 	case c.Hibernated():
 		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).Do(reasons.WakeToInspect))
-	case !health.DependsOnRebound(c):
+	case !health.QuorumNeedsRestoredPVs(c):
 		if !c.Etcd.Listed {
 			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, notice).
 				Then("It will be replaced once the other members have a quorum"))
@@ -82,7 +82,7 @@ func DeleteCopiedPods(w *planner.Planner) {
 			w.Ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
 		}
 	}
-	if len(copies) > 0 && len(c.Pods()) == 0 && health.DependsOnRebound(c) {
+	if len(copies) > 0 && len(c.Pods()) == 0 && health.QuorumNeedsRestoredPVs(c) {
 		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound, "the Pods are copies from namespace "+copies[0].From+
 			", and are deleted once their init containers have finished").
 			Do(reasons.ReviewReboundPlan.With(c.Object.Name, c.Object.Namespace)).Blocking(planner.Everything))

@@ -73,7 +73,7 @@ func reportUnconfirmedQuorumLoss(w *planner.Planner, doubts reasons.Problems) {
 	case asked:
 	case w.Cluster.WouldIgnoreRetained():
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming, retainedPVCsMessage(w.Cluster)+": "+doubts[0].Message))
-	case health.DependsOnRebound(w.Cluster):
+	case health.QuorumNeedsRestoredPVs(w.Cluster):
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].Message))
 	default:
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
@@ -86,7 +86,7 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 	c, consent := w.Cluster, w.Cluster.Object.Spec.Recovery
 	loss, agreed := quorumloss.ApprovedPlan(c, offered)
 	switch {
-	case seeding.ReportObstacle(w, loss):
+	case seeding.ReportIfSourceDoesNotFit(w, loss):
 	case !agreed && quorumloss.NoSourceProposed(loss):
 		reportQuorumLoss(w, loss, chooseSourceAdvice(c, loss))
 	case consent == nil && (loss.Rebound() || !c.Formed()):
@@ -121,7 +121,7 @@ func reportQuorumLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Acti
 		w.Report(reasons.RetainedData.With(retainedPVCsMessage(c)).Do(do).Blocking())
 	case loss.Rebound():
 		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound,
-			health.ReboundNotice(c, namesOfMembersOnRestoredVolumes(loss))).Do(do))
+			health.RestoredPVNotice(c, namesOfMembersOnRestoredVolumes(loss))).Do(do))
 	case loss.OnlyAddedByHand(): // the rule about unmanaged members has the action
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+namesOfLostVoters(loss)).
 			Suggest(do))

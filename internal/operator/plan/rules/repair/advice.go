@@ -31,7 +31,7 @@ func isIsolated(c *state.Cluster, m state.Member) bool {
 func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 	do := reasons.ReconnectMember.With(m.Pod.Node, c.Object.Namespace, m.Name)
 	if remedy.MayReplace(c, m) {
-		do = do.And(reasons.ReplaceIfUnfixable.With(remedy.RequestReplacementWithPlugin(c, m)))
+		do = do.And(reasons.ReplaceIfUnfixable.With(remedy.ReplacePluginCommand(c, m)))
 	}
 	return reasons.MemberIsolated.About(m.Name).Of(m.Name).Do(do)
 }
@@ -41,8 +41,8 @@ func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 // and risks.
 func noRoomForReplacementAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	kept := c.MembersWith(func(other state.Member) bool { return health.LossOf(c, other).Kept })
-	request, rest := remedy.RequestReplacement(c, m), c.VoterCount()-len(kept)
-	_, asks := health.PlaceholderDue(c, m)
+	request, rest := remedy.ReplaceCommand(c, m), c.VoterCount()-len(kept)
+	_, asks := health.PlaceholderPodDueAt(c, m)
 	switch placeholder := c.PlaceholderOf(m.Name); {
 	case asks && placeholder == nil && c.PlaceholderWouldPreempt && c.NoRoom: // and so would a requested replacement
 		return reasons.AddNodeBeforeReplacing

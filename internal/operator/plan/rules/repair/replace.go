@@ -31,7 +31,7 @@ import (
 // cluster waits until it wakes.
 func ReplaceLost(w *planner.Planner) {
 	c := w.Cluster
-	if c.Hibernated() || health.DependsOnRebound(c) {
+	if c.Hibernated() || health.QuorumNeedsRestoredPVs(c) {
 		return
 	}
 	reportMembersAboutToLoseData(w)
@@ -99,14 +99,14 @@ func reportMemberThatMayBeLost(w *planner.Planner, m state.Member) {
 	w.ExcuseUntil(l.CountsAt)
 	p := reasons.AwaitedMember.With(what).About(m.Name)
 	notReplaced := "It is not being replaced because " + l.WhyUncertain(c, m)
-	proofDue := health.AwaitsOnlyProof(c, m)
+	proofDue := health.AwaitsOnlyPlaceholderPod(c, m)
 	if proofDue {
 		requestReplacementDryRun(w, m) // before its placeholder evicts anything
 	}
 	switch {
 	case proofDue && l.Kept && c.ReplacementDryRun.Refuses():
 		reportDownMemberNotReplaced(w, m, what, notReplaced)
-	case l.Pending(c) && health.AwaitsRoom(c, m):
+	case l.Pending(c) && health.ReplacementAwaitsRoom(c, m):
 		reportReplacementNeedsNode(w, m, what)
 	case l.Pending(c) && l.Kept:
 		w.WaitUntil(l.CountsAt)
@@ -147,12 +147,12 @@ func reportOverdueReplacement(w *planner.Planner, m state.Member, what string) {
 func reportLostMember(w *planner.Planner, m state.Member, l health.Loss) {
 	p := reasons.Wait(lossReason(m), m.Name+" is lost: "+l.Why)
 	if m.Rebound() {
-		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, health.ReboundNotice(w.Cluster, []string{m.Name}))
+		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, health.RestoredPVNotice(w.Cluster, []string{m.Name}))
 	}
 	if w.Cluster.VoterCount() <= w.Cluster.Replicas() { // otherwise the scale-down removes the lost member
 		p.Blocks = planner.Membership
 	}
-	w.Report(p.About(m.Name).Do(reasons.ReplaceMember.With(remedy.RequestReplacement(w.Cluster, m))))
+	w.Report(p.About(m.Name).Do(reasons.ReplaceMember.With(remedy.ReplaceCommand(w.Cluster, m))))
 }
 
 func lossReason(m state.Member) string {
@@ -166,10 +166,10 @@ func lossReason(m state.Member) string {
 // lost.
 func reportMembersAboutToLoseData(w *planner.Planner) {
 	for _, m := range w.Cluster.Voters() {
-		why := health.WhyEndangered(w.Cluster, m)
+		why := health.WhyLostIfPodStops(w.Cluster, m)
 		if m.Listed && m.Health == state.Healthy && why != "" && !health.IsReplaceable(w.Cluster, m) {
 			w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, m.Name+" will lose its data when its Pod stops: "+why).
-				Do(reasons.MoveMemberFirst.With(remedy.RequestReplacement(w.Cluster, m))))
+				Do(reasons.MoveMemberFirst.With(remedy.ReplaceCommand(w.Cluster, m))))
 		}
 	}
 }
@@ -189,6 +189,6 @@ func reportCrashLoops(w *planner.Planner) {
 			unless = "If the others have the same data (docs/runbooks/alarm-corrupt.md#corrupt)"
 		}
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s keeps crashing (last exit code %d)", m.Name,
-			m.Pod.LastExit.Code)).Do(reasons.ReplaceUnlessFixed.With(unless, remedy.RequestReplacement(c, m))))
+			m.Pod.LastExit.Code)).Do(reasons.ReplaceUnlessFixed.With(unless, remedy.ReplaceCommand(c, m))))
 	}
 }

@@ -28,11 +28,11 @@ func ReportUnmetRequests(w *planner.Planner) {
 			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, state.MaxQuoted))).
 			Do(reasons.ChooseOrRemove.With(memberIDs(c))))
 	case m == nil: // see CheckReplaceMemberAnnotation
-	case health.LostByRestart(c, *m): // it is replaced once all others are healthy
+	case health.NeedsRestartThatLosesData(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
 		w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).
 			Then("It will be replaced as requested once its health is known"))
-	case m.Health == state.Unhealthy && health.LossOf(c, *m).Why == "" && health.IsLoading(c, *m):
+	case m.Health == state.Unhealthy && health.LossOf(c, *m).Why == "" && health.IsLoadingData(c, *m):
 		w.Report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" is starting").Of(m.Name).
 			Then("It will be replaced as requested once it is healthy"))
 	case m.Health == state.Unhealthy && health.LossOf(c, *m).Why == "":

@@ -38,7 +38,7 @@ func describeReplacementObstacle(c *state.Cluster, m state.Member) string {
 	if c.ReplacementDryRun.Refuses() {
 		return "The dry run of a new member failed: " + c.ReplacementDryRun.Refusal
 	}
-	if _, asks := health.PlaceholderDue(c, m); asks {
+	if _, asks := health.PlaceholderPodDueAt(c, m); asks {
 		return nodes.DescribePlaceholder(c, m)
 	}
 	return ""
@@ -52,7 +52,7 @@ func reportReplacementNeedsNode(w *planner.Planner, m state.Member, what string)
 	if shortage == "" {
 		shortage = "No existing node could run a new member"
 	}
-	if at, asks := health.PlaceholderDue(c, m); asks && at.After(c.Now) {
+	if at, asks := health.PlaceholderPodDueAt(c, m); asks && at.After(c.Now) {
 		next = "Unless it recovers, a placeholder Pod asks for a node after " + at.UTC().Format(time.RFC3339)
 	}
 	what += ". " + shortage

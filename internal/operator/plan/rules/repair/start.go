@@ -66,11 +66,11 @@ func deleteLearnerPodToFreeNode(w *planner.Planner, learner state.Member) {
 // demo-1" and the event "Started demo-1".
 func reasonForStartingMembers(c *state.Cluster, launches []steps.Launch) string {
 	isNew := func(l steps.Launch) bool { return l.First }
-	switch first, _ := restores.FirstStart(c); {
+	switch first, _ := restores.FirstStartCondition(c); {
 	case first != "":
 		return "its new volume is ready"
-	case restores.ResumesFrom(c) != "":
-		return "the cluster resumes from " + restores.ResumesFrom(c)
+	case restores.DescribeResumedVolumes(c) != "":
+		return "the cluster resumes from " + restores.DescribeResumedVolumes(c)
 	case slices.ContainsFunc(launches, isNew):
 		return "not all voters have run yet"
 	case len(launches) > 1:
@@ -127,7 +127,7 @@ func reportMembersNotServing(w *planner.Planner, members []state.Member) {
 	}
 	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.Summarize(members))
 	switch {
-	case !slices.ContainsFunc(members, func(m state.Member) bool { return !traffic.SlownessExplains(m) }):
+	case !slices.ContainsFunc(members, func(m state.Member) bool { return !traffic.IsDownFromSlowness(m) }):
 		p.Reason = v1alpha1.ReasonMemberSlow
 	case !slices.ContainsFunc(members, func(m state.Member) bool { return !m.StoppedServing() }):
 		p.Reason = v1alpha1.ReasonMemberUnhealthy
@@ -136,7 +136,7 @@ func reportMembersNotServing(w *planner.Planner, members []state.Member) {
 		if isIsolated(c, m) {
 			w.Report(isolationProblem(c, m))
 		}
-		if grace := health.NodeGrace(c, m); grace > 0 && c.Now.Before(m.Pod.Created.Add(grace)) {
+		if grace := health.PendingPodGracePeriod(c, m); grace > 0 && c.Now.Before(m.Pod.Created.Add(grace)) {
 			w.WaitUntil(m.Pod.Created.Add(grace))
 		}
 		do := memberNotStartingAdvice(c, m)
@@ -184,8 +184,8 @@ func fixImageOfOnlyVoter(w *planner.Planner, m state.Member, activity string) {
 	if releases.Minor(m.Probe.Version) == releases.Minor(c.Version()) {
 		version = c.Version() // the process still runs this minor version, whatever the Pod records
 	}
-	if launch.CanPatchStopped(c, m, templates.Difference(c, m, version), version) {
-		w.Propose(planner.Creation, procedures.PatchStep(c, m, version), activity,
+	if launch.CanPatchStoppedPod(c, m, templates.Difference(c, m, version), version) {
+		w.Propose(planner.Creation, procedures.PatchImageStep(c, m, version), activity,
 			"it runs a different release than spec.version asks for")
 	}
 }

@@ -17,7 +17,7 @@ import (
 func cancelOrSwitchIfApprovalChanged(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
 	if i := slices.IndexFunc(c.Reseeds, c.IsReseedAbandoned); i >= 0 {
-		seeding.CancelReseed(w, c.Reseeds[i])
+		seeding.CancelRestoreOrRecovery(w, c.Reseeds[i])
 		return true
 	}
 	switch next, agreed := quorumloss.ApprovedPlan(c, quorumloss.CurrentPlan(c, r)); {
@@ -29,7 +29,7 @@ func cancelOrSwitchIfApprovalChanged(w *planner.Planner, r *state.Reseed) bool {
 		next.InsteadOf = r.To
 		seeding.BeginRecovery(w, next, r.Confirmed)
 	case c.Object.Spec.Recovery.DropsLeasedKeys() != r.Loss.DropLeasedKeys:
-		seeding.CancelReseed(w, r)
+		seeding.CancelRestoreOrRecovery(w, r)
 	default:
 		return false
 	}

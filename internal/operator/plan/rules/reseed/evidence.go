@@ -36,12 +36,12 @@ func reinspectSurvivorLogs(w *planner.Planner, r *state.Reseed) bool {
 			w.Ensure(steps.InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: node, Confirms: r.To})
 		case i.Report != nil:
 			continue
-		case !i.Terminating && e.MustRepeat(c, *i, quorumloss.VolumeTarget(c, s.Name, *m.Volume, node).Spec):
+		case !i.Terminating && e.MustRepeatInspection(c, *i, quorumloss.VolumeInspection(c, s.Name, *m.Volume, node).Spec):
 			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		case e.Wake > 0:
 			w.WakeAfter(e.Wake)
 		}
-		if p := quorumloss.FullNode(c, *m.Volume); p != nil {
+		if p := quorumloss.FullNodeProblem(c, *m.Volume); p != nil {
 			w.Report(*p)
 		}
 		waiting = append(waiting, s.Volume+inspectionWaitSuffix(i))

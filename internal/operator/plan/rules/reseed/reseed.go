@@ -56,9 +56,9 @@ func Advance(w *planner.Planner) {
 	switch c, r := w.Cluster, w.Cluster.ActiveReseed(); {
 	case c.Latch == nil:
 	case r != nil:
-		seeding.HoldVolume(w, r)
-		seeding.PlanReseedStep(w, func(w *planner.Planner) { planNextStep(w, r) })
-	case c.AwaitsFirstMember(c.Takeover()) && seeding.StartsBehindLock(c):
+		seeding.KeepVolumeAttached(w, r)
+		seeding.PlanRestoreOrRecoveryStep(w, func(w *planner.Planner) { planNextStep(w, r) })
+	case c.AwaitsFirstMember(c.Takeover()) && seeding.MayStartWithDatabaseLocked(c):
 		// In a takeover, a helper Pod keeps the database locked, so that the first member cannot serve until the old etcd has
 		// stopped answering.
 	default:
@@ -81,26 +81,26 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 	case quorumloss.SourceLost(c, r):
 		reportFailedRecovery(w, r)
 	case r.Kind() == state.KindRestore && restoreSpecChanged(c, r):
-		seeding.CancelReseed(w, r)
+		seeding.CancelRestoreOrRecovery(w, r)
 	case r.Kind() == state.KindRestore && restores.HasOutdatedAuthentication(c, r):
 		// Invariant: the restored cluster starts with the current authentication settings. Users may have got client
 		// certificates since the backup was read, so the restore starts over.
-		seeding.CancelReseed(w, r)
+		seeding.CancelRestoreOrRecovery(w, r)
 	case r.Kind() == state.KindRestore && !r.Seeded(): // nothing stops before the data is there
-		seeding.SeedVolume(w, r)
+		seeding.FillNewVolume(w, r)
 	case stopOldCluster(w, r):
 	case reinspectSurvivorLogs(w, r):
 	case quorumloss.SourceFailure(c, r) != "" && r.HasVolume() && r.SeedPod.Spec == jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		reportFailedRecovery(w, r)
 	case !r.Empty() && !r.Seeded():
-		seeding.SeedVolume(w, r)
+		seeding.FillNewVolume(w, r)
 	case replaceCAs(w, r):
 	default:
 		// Invariant: no Pod of the lost cluster exists. If the new volume has data, it is recorded as used, so that its
 		// member can never start empty. The bootstrap ConfigMap is updated only at the resourceVersion that an uncached read
 		// returned.
 		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.Words().Activity,
-			seeding.WhySwitch(r))
+			seeding.DescribeNewClusterData(r))
 	}
 }
 
@@ -142,7 +142,7 @@ func reportMissingBootstrapRecord(w *planner.Planner) {
 		}
 		advice := reasons.RecreateRecord
 		left := w.Cluster.Leftovers
-		if len(w.Cluster.Members)+len(left.Pods)+len(volumes.Unretired(left.Volumes))+len(left.Foreign) == 0 {
+		if len(w.Cluster.Members)+len(left.Pods)+len(volumes.WithoutRemovedMembers(left.Volumes))+len(left.Foreign) == 0 {
 			advice = reasons.RecreateRecordOrStartEmpty.With(r.Object)
 		}
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
@@ -302,7 +302,7 @@ func cleanUpAfterClusterSwitch(w *planner.Planner, r *state.Reseed) {
 // askToSaveEphemeralData holds a recovery while the Pod of an ephemeral member still has data, and says how to save
 // that data. The recovery would delete the Pod and start an empty cluster.
 func askToSaveEphemeralData(w *planner.Planner, p state.Pod) {
-	if left := quorumloss.MayServeIn(w.Cluster, p); left > 0 {
+	if left := quorumloss.RemainingStartupTime(w.Cluster, p); left > 0 {
 		w.WakeAfter(left)
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data and may still start").
 			Blocking(planner.Everything))

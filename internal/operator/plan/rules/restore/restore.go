@@ -36,18 +36,18 @@ func Begin(w *planner.Planner) {
 	case want == nil:
 		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem).
 			Suggest(c.RestoreAdvice))
-	case !empty && !restores.HasConsent(c):
+	case !empty && !restores.IsApproved(c):
 		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 			"the restore cannot start because the cluster is not new"+clusterIDMismatchSuffix(c)).
 			Do(existingDataAdvice(want.Asked).With(metadata.FormatID(c.Latch.ClusterID), restoredLocksWarning(c))))
-	case want.Asked.Replaces != nil && !restores.HasConsent(c):
+	case want.Asked.Replaces != nil && !restores.IsApproved(c):
 		refuseStaleRestore(w)
 		w.End()
 	default:
 		begun := *want
 		begun.ClusterID = c.Latch.ClusterID
 		begun.ID = records.RestoreID(begun)
-		seeding.PlanReseedStep(w, func(w *planner.Planner) {
+		seeding.PlanRestoreOrRecoveryStep(w, func(w *planner.Planner) {
 			w.Propose(planner.Creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: versions.ForNewCluster(c)},
 				v1alpha1.ReasonRestoring, state.KindRestore.Traits().Words.Asked)
 		})

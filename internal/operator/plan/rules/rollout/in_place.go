@@ -20,7 +20,7 @@ func ApplyPodMetadata(w *planner.Planner) {
 		if m.Pod == nil || m.Pod.Terminating {
 			continue
 		}
-		if templates.EditDifference(w.Cluster, m).Metadata {
+		if templates.DifferenceIgnoringVersion(w.Cluster, m).Metadata {
 			w.Ensure(steps.ApplyPodMetadata{Member: m.Name, PodUID: m.Pod.UID})
 		}
 	}
@@ -46,7 +46,7 @@ func ResizeInPlace(w *planner.Planner) {
 	}
 	var wanting []state.Member
 	for _, m := range c.Members {
-		if wantsResize(templates.RolloutTarget(c, m), m) {
+		if wantsResize(templates.WithRolloutSpec(c, m), m) {
 			wanting = append(wanting, m)
 		}
 	}
@@ -81,8 +81,8 @@ func resizePod(w *planner.Planner, m state.Member) {
 	const activity = v1alpha1.ReasonResizing
 	switch {
 	case w.Forbids(planner.Membership):
-	case procedures.MakeCanary(w, m, activity):
-		w.Propose(planner.Membership, procedures.ResizeStep(templates.RolloutTarget(w.Cluster, m), m), activity,
+	case procedures.MayChangeOrMakeCanary(w, m, activity):
+		w.Propose(planner.Membership, procedures.ResizeStep(templates.WithRolloutSpec(w.Cluster, m), m), activity,
 			"spec.podTemplate.spec.resources changed")
 	case templates.OtherCanary(w.Cluster, m) == "": // another canary may need a new Pod first
 		w.Report(reasons.Wait(activity, "CPU and memory of "+m.Name+" will be resized").Of(m.Name).
@@ -94,7 +94,7 @@ func wantsResize(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.Terminating || !m.Pod.Running {
 		return false
 	}
-	d := templates.EditDifference(c, m)
+	d := templates.DifferenceIgnoringVersion(c, m)
 	return d.Resources && len(d.Recreate) == 0 && !templates.ResizeRefused(c, m, d)
 }
 

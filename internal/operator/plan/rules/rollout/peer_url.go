@@ -18,7 +18,7 @@ func updatePeerURL(w *planner.Planner, m state.Member, activity, why string) {
 		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + first))
 		return
 	}
-	if procedures.MayInterrupt(w, m, activity, why) {
+	if procedures.PrepareForRestart(w, m, activity, why) {
 		step := steps.UpdatePeerURL{Name: m.Name, ID: m.ID, PeerURL: metadata.PeerURL(w.Cluster.Object, m.Slot)}
 		w.Propose(planner.Membership, step, activity, why)
 	}
@@ -33,7 +33,7 @@ func peerURLPrerequisite(c *state.Cluster, m state.Member) string {
 		return "it must be healthy"
 	}
 	for _, other := range c.Members {
-		if trust.AwaitsTLSRestart(other) || trust.PeerURLUnrecorded(other) {
+		if trust.AwaitsTLSRestart(other) || trust.HTTPSPeerURLUnrecorded(other) {
 			return other.Name + " must finish its change to TLS"
 		}
 	}

@@ -15,21 +15,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 )
 
-// ChangeMembers changes one member at a time, in the order of drift.NextToChange. scale.Down removes surplus voters
-// first.
+// ChangeMembers changes one member at a time, in the order of drift.NextVoterToChange. scale.Down removes surplus
+// voters first.
 func ChangeMembers(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Etcd.Listed {
 		return
 	}
-	m, changing := drift.NextToChange(c)
+	m, changing := drift.NextVoterToChange(c)
 	if len(changing) == 0 {
 		return
 	}
-	n, servesUntilRestart := drift.NextNeed(c, m), m.RunsOldImage() && m.Probe.Answered
+	n, servesUntilRestart := drift.FirstNeededChange(c, m), m.RunsOldImage() && m.Probe.Answered
 	switch {
 	case c.VoterCount() > c.Replicas():
-	case n.Treatment != drift.Relocated && procedures.AwaitsClients(w, m, quorum.Stop, n):
+	case n.Treatment != drift.Relocated && procedures.AwaitsClientReconnects(w, m, quorum.Stop, n):
 	case n.Treatment == drift.Patched:
 		patchPodImage(w, m, n.Activity, n.Why)
 	case n.Treatment == drift.Recreated && n.ChangesPeerURL:
@@ -48,7 +48,7 @@ func ChangeMembers(w *planner.Planner) {
 
 // describeRemainingChanges says what is done to the member and why, and which members follow.
 func describeRemainingChanges(c *state.Cluster, m state.Member, changing []state.Member) string {
-	n, fate := drift.NextNeed(c, m), "will be restarted"
+	n, fate := drift.FirstNeededChange(c, m), "will be restarted"
 	if n.Treatment == drift.Relocated {
 		fate = "will be replaced by a new member"
 	}
@@ -64,10 +64,10 @@ func describeRemainingChanges(c *state.Cluster, m state.Member, changing []state
 // procedures.RestartMember; the data stays where it is, and the new etcd version is recorded on the volume before that
 // version runs.
 func patchPodImage(w *planner.Planner, m state.Member, activity, why string) {
-	if !procedures.MayInterrupt(w, m, activity, why) {
+	if !procedures.PrepareForRestart(w, m, activity, why) {
 		return
 	}
 	c := member.ClusterFor(w.Cluster, m.Name)
 	version, _ := drift.TargetVersion(c, m)
-	w.Propose(planner.Membership, procedures.PatchStep(c, m, version), activity, why)
+	w.Propose(planner.Membership, procedures.PatchImageStep(c, m, version), activity, why)
 }

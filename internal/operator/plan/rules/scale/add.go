@@ -59,7 +59,9 @@ func handleVoterRejectingNewMembers(w *planner.Planner, m state.Member, activity
 	} else {
 		w.Report(reasons.Wait(activity, want).Then(m.Name + " cannot accept a new member until it restarts"))
 	}
-	accepts := func(other state.Member) bool { return other.Health == state.Healthy && !trust.RejectsJoiners(c, other) }
+	accepts := func(other state.Member) bool {
+		return other.Health == state.Healthy && !trust.RejectsNewMembers(c, other)
+	}
 	fate := "restarted"
 	if launch.WhyCannotStart(c, m) != "" {
 		fate = "replaced"
@@ -83,7 +85,7 @@ func voterRejectingNewMembers(c *state.Cluster) *state.Member {
 	}
 	for _, m := range voters {
 		dispensable := len(voters) == 1 || healthy-state.OneIf(m.Health == state.Healthy) >= quorum.Majority(len(voters))
-		if trust.RejectsJoiners(c, m) && (m.ID == c.Etcd.Leader || (dispensable && launch.WhyCannotStart(c, m) == "")) {
+		if trust.RejectsNewMembers(c, m) && (m.ID == c.Etcd.Leader || (dispensable && launch.WhyCannotStart(c, m) == "")) {
 			return &m
 		}
 	}

@@ -24,7 +24,7 @@ import (
 // Invariant: the new learner is not pending while the operator restarts a voter, whose node or quota it would take.
 func MoveBack(w *planner.Planner) {
 	c := w.Cluster
-	if !drift.MovesBack(c) {
+	if !drift.MovesToLowerOrdinal(c) {
 		return
 	}
 	switch l := c.Learner(); {
@@ -32,7 +32,7 @@ func MoveBack(w *planner.Planner) {
 		addLearnerAtVacantOrdinal(w)
 	case l.Pod == nil:
 		requestExtraMemberDryRun(w, *l)
-	case !drift.LacksRoom(c, *l):
+	case !drift.MovingLearnerLacksRoom(c, *l):
 	case isRestartOrUpgradePending(w):
 		removeLearner(w, *l, "it has no node, and the voters must be changed first")
 	default:
@@ -48,7 +48,7 @@ func MoveBack(w *planner.Planner) {
 // refuse its Pod or its PVC.
 func addLearnerAtVacantOrdinal(w *planner.Planner) {
 	c := w.Cluster
-	slot, _ := drift.VacantSlot(c)
+	slot, _ := drift.LowestFreeOrdinal(c)
 	// Any ID will do for the dry run, because etcd has not assigned one yet.
 	joiner := state.Member{Slot: slot, Name: metadata.MemberName(c.Object.Name, slot), ID: 1, Learner: true}
 	want := "a member will move to the name " + joiner.Name + ", which the scale-down has left unused"
@@ -76,7 +76,7 @@ func requestExtraMemberDryRun(w *planner.Planner, m state.Member) {
 // no learner may be part of. A rollout that cannot continue does not count, because it may wait for days.
 func isRestartOrUpgradePending(w *planner.Planner) bool {
 	c := w.Cluster
-	next, changing := drift.NextToChange(c)
+	next, changing := drift.NextVoterToChange(c)
 	rollsOut := len(changing) > 0 && remedy.WhyWouldNotReturn(c, next) == ""
 	wantsMinor := w.WaitsFor(v1alpha1.ReasonUpgrading) || w.WaitsFor(v1alpha1.ReasonDowngrading)
 	changesMinor := (wantsMinor && !slices.ContainsFunc(c.Members, state.Member.IsSkewed)) ||
@@ -116,7 +116,7 @@ func missingEndpointsProblem(c *state.Cluster, obstacle string) reasons.Problem 
 		}
 	}
 	what := "no member serves " + strings.Join(missing, " or ")
-	if health.HasStandIn(c) {
+	if health.OnlyMemberHasStandIn(c) {
 		what = state.JoinNames(c.Voters()) + " serves in place of " + missing[0]
 	}
 	return reasons.EndpointsMissing.With(what + " since the scale-down, because there is no room for a new one: " +

@@ -64,7 +64,7 @@ func timeLeftToAwaitPodDeletion(c *state.Cluster, m state.Member) time.Duration 
 // ordinalForReplacement returns the ordinal for the new member that replaces the relocated member m. If m has an
 // ordinal beyond spec.replicas, the new member gets a lower ordinal that is vacant.
 func ordinalForReplacement(c *state.Cluster, m state.Member) int {
-	if slot, vacant := drift.VacantSlot(c); vacant && health.MustMoveDown(c, m) {
+	if slot, vacant := drift.LowestFreeOrdinal(c); vacant && health.MustMoveToLowerOrdinal(c, m) {
 		return slot
 	}
 	return c.FreeSlot()
@@ -95,7 +95,7 @@ func Down(w *planner.Planner) {
 		return
 	}
 	victim := drift.SurplusVoter(c, voters)
-	if left := drift.StartupWait(c, victim); left > 0 && removalCanWait(w, victim) {
+	if left := drift.RemainingStartupWait(c, victim); left > 0 && removalCanWait(w, victim) {
 		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then(victim.Name + " is starting").
 			Blocking(planner.Membership))
 		w.WakeAfter(left)
@@ -128,7 +128,7 @@ func removalCanWait(w *planner.Planner, m state.Member) bool {
 // all others are proven healthy and ready, and none of them is leaving.
 func removeReplacedVoter(w *planner.Planner, m state.Member) {
 	if n := drift.NeedOf(w.Cluster, m); procedures.MayStop(w, m, quorum.Remove, n.Activity, n.Why) &&
-		!procedures.AwaitsClients(w, m, quorum.Remove, n) {
+		!procedures.AwaitsClientReconnects(w, m, quorum.Remove, n) {
 		procedures.RemoveMember(w, m, n.Activity, n.Why)
 	}
 }

@@ -34,14 +34,15 @@ func RestartAvoided(w *planner.Planner) {
 	n := drift.Need{Activity: v1alpha1.ReasonMemberSlow,
 		Why: "it is slow, and its clients must reconnect to other members"}
 	for _, m := range traffic.SlowVotersToAvoid(c) {
-		if !traffic.StrandsClients(m) || !c.Etcd.Listed || m.ID == c.Etcd.Leader || !remedy.SurvivesPodDeletion(c, m) ||
+		if !traffic.FailsConnectedClients(m) || !c.Etcd.Listed || m.ID == c.Etcd.Leader ||
+			!remedy.SurvivesPodDeletion(c, m) ||
 			restartedRecently(c, m) || drift.NeedOf(c, m).Treatment != drift.Untouched {
 			continue
 		}
 		w.PDB.ProtectAll = w.PDB.ProtectAll || m.Slowness.Failing < 2*blipTime // raised early, for the disruption controller
-		if m.Slowness.Failing >= blipTime && !procedures.AwaitsClients(w, m, quorum.Stop, n) &&
-			procedures.MayInterrupt(w, m, n.Activity, n.Why) && m.Slowness.LateNow {
-			procedures.RestartOnRecord(w, m, n, metadata.AnnotationSlowRestart)
+		if m.Slowness.Failing >= blipTime && !procedures.AwaitsClientReconnects(w, m, quorum.Stop, n) &&
+			procedures.PrepareForRestart(w, m, n.Activity, n.Why) && m.Slowness.LateNow {
+			procedures.RestartAndAnnotatePVC(w, m, n, metadata.AnnotationSlowRestart)
 		}
 	}
 }
@@ -56,7 +57,7 @@ func ReportMembers(w *planner.Planner) {
 	for _, m := range c.MembersWith(state.Member.Slow) {
 		s := m.Slowness
 		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(describeHandlingOfSlowMember(c, m)).
-			Do(remedy.SlowAdvice(c, m))
+			Do(remedy.SlowMemberAdvice(c, m))
 		switch {
 		case !s.Outlier:
 			p = reasons.MemberSlow.With("the whole cluster " + s.Detail).About(c.Object.Name).Do(p.Action)
@@ -64,7 +65,8 @@ func ReportMembers(w *planner.Planner) {
 			p = p.Then(fmt.Sprintf("This has happened %d times. %s", s.Episodes, p.Next)).Within(0)
 		case s.Recovering:
 			p = reasons.MemberRecovering.With(m.Name + " was slow").About(m.Name).Then(p.Next)
-		case traffic.StrandsClients(m) && (s.Failing >= 2*blipTime || (s.Failing >= blipTime && restartedRecently(c, m))):
+		case traffic.FailsConnectedClients(m) &&
+			(s.Failing >= 2*blipTime || (s.Failing >= blipTime && restartedRecently(c, m))):
 			p = p.Within(0) // clients are known to fail
 		case m.Pod != nil && !m.Pod.NotReadySince.IsZero() && c.Now.Sub(m.Pod.NotReadySince) >= time.Minute:
 			p = p.Within(0) // the cluster lacks a voter
@@ -86,11 +88,11 @@ func describeHandlingOfSlowMember(c *state.Cluster, m state.Member) string {
 		return "It answers on time again"
 	case m.Slowness.Recovering:
 		return "It answers on time again. " + avoids
-	case !traffic.Includes(traffic.SlowVotersToAvoid(c), m):
+	case !traffic.ContainsMember(traffic.SlowVotersToAvoid(c), m):
 		return "It still serves clients, because the other members that do are no majority"
-	case traffic.StrandsClients(m) && !remedy.SurvivesPodDeletion(c, m):
+	case traffic.FailsConnectedClients(m) && !remedy.SurvivesPodDeletion(c, m):
 		return avoids + ". Open connections stay, because it would not survive a restart"
-	case traffic.StrandsClients(m) && restartedRecently(c, m):
+	case traffic.FailsConnectedClients(m) && restartedRecently(c, m):
 		return avoids + ". Open connections stay, because it was already restarted, and is not restarted again before " +
 			traffic.BackoffEnd(m.Volume.SlowRestart)
 	default:
@@ -101,5 +103,5 @@ func describeHandlingOfSlowMember(c *state.Cluster, m state.Member) string {
 // restartedRecently reports whether the member was restarted for being slow so recently that the backoff allows no
 // further restart yet.
 func restartedRecently(c *state.Cluster, m state.Member) bool {
-	return m.Volume != nil && !traffic.WithinBudget(c, m, m.Volume.SlowRestart)
+	return m.Volume != nil && !traffic.BackoffAllowsDisruption(c, m, m.Volume.SlowRestart)
 }

@@ -82,7 +82,7 @@ func dueForDefragmentation(w *planner.Planner) (due []state.Member) {
 		case m.AwaitsDefragmentation(), m.Defragmentation.Err != "": // defragmentNext reports a failure
 			due = append(due, m)
 		case endedWithin(c, m.Defragmentation, traffic.FirstBackoff): // perhaps during an alarm, which is not recorded
-		case traffic.WithinBudget(c, m, b):
+		case traffic.BackoffAllowsDisruption(c, m, b):
 			due = append(due, m)
 		default:
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting, m.Name+" has a lot of unused space despite its last "+
@@ -107,7 +107,7 @@ func recordDefragmentationLeftovers(w *planner.Planner) {
 		if left := m.Copies().Left; left > 0 && !w.Cluster.DataDiffers() {
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				"up to "+state.FormatBytes(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
-				Of(m.Name).Suggest(reasons.MoveToNewVolume.With(remedy.RequestReplacement(w.Cluster, m))).AtRest())
+				Of(m.Name).Suggest(reasons.MoveToNewVolume.With(remedy.ReplaceCommand(w.Cluster, m))).AtRest())
 		}
 	}
 }
@@ -162,15 +162,15 @@ func drainAndDefragment(w *planner.Planner, m state.Member) {
 	switch checked := c.Etcd.FreedAt.Add(compactionCheck); {
 	case m.AwaitsDefragmentation() || !restartsBeforeDefragmentation(c, m):
 		defragmentMember(w, m, n.Activity, "much of its database file is unused")
-	case max(len(c.AvoidedSlots), len(traffic.SlowVotersToAvoid(c))) >= traffic.MaxAvoided(c):
+	case max(len(c.AvoidedSlots), len(traffic.SlowVotersToAvoid(c))) >= traffic.MaxVotersOutOfServices(c):
 		postponed("the other members can take its clients")
 	case nodes.IsCordoned(c, m) || !remedy.SurvivesPodDeletion(c, m):
 		postponed("its node and its volume allow a restart")
 	case checked.After(c.Now):
 		w.WakeAfter(checked.Sub(c.Now))
 		postponed("etcd has checked the last compaction, which takes about a minute")
-	case !procedures.AwaitsClients(w, m, quorum.Stop, n) && procedures.MayInterrupt(w, m, n.Activity, n.Why):
-		procedures.RestartOnRecord(w, m, n, metadata.AnnotationDefragmentationRestart)
+	case !procedures.AwaitsClientReconnects(w, m, quorum.Stop, n) && procedures.PrepareForRestart(w, m, n.Activity, n.Why):
+		procedures.RestartAndAnnotatePVC(w, m, n, metadata.AnnotationDefragmentationRestart)
 	}
 }
 
@@ -179,7 +179,7 @@ func drainAndDefragment(w *planner.Planner, m state.Member) {
 func isClusterHealthyAndIdle(w *planner.Planner) bool {
 	c := w.Cluster
 	ready := !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return !drift.LacksRoom(c, m) && (m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating)
+		return !drift.MovingLearnerLacksRoom(c, m) && (m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating)
 	})
 	return w.Idle() && !w.Forbids(planner.Everything) && ready && c.Formed() && c.Etcd.Serving && c.Etcd.Listed &&
 		c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !sizing.VolumesGrowing(c) && len(c.Uncompared()) == 0

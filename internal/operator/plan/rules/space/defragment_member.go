@@ -81,5 +81,5 @@ func wouldRegainLeadership(c *state.Cluster, m state.Member) bool {
 		return false
 	}
 	next := leadership.Successor(c, m, true)
-	return next != nil && leadership.MeritOf(c, m).FarAbove(leadership.MeritOf(c, *next))
+	return next != nil && leadership.LeaderScoreOf(c, m).FarAbove(leadership.LeaderScoreOf(c, *next))
 }

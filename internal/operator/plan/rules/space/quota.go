@@ -25,12 +25,12 @@ import (
 // members are defragmented first.
 func HoldQuotaEdit(w *planner.Planner) {
 	c := w.Cluster
-	held := c.MembersWith(func(m state.Member) bool { return drift.QuotaOnHold(c, m) })
+	held := c.MembersWith(func(m state.Member) bool { return drift.QuotaChangeOnHold(c, m) })
 	if len(held) == 0 {
 		return
 	}
 	quota := sizing.WantedQuota(c)
-	above := sizing.TooLargeForQuota(c, quota)
+	above := sizing.MembersTooLargeForQuota(c, quota)
 	asks := fmt.Sprintf("the new quota of %s, and with it the change to %s, is on hold: ", state.FormatBytes(quota),
 		describeEditsOnHold(c, held))
 	data := slices.DeleteFunc(slices.Clone(above), func(m state.Member) bool {

@@ -22,7 +22,7 @@ func GrowVolumes(w *planner.Planner) {
 		return
 	}
 	size := sizing.CommonVolumeSize(c)
-	if sizing.HasOversizedVolumes(c) && sizing.FitOnSpecSize(c) != sizing.DataTooLarge {
+	if sizing.HasOversizedVolumes(c) && sizing.DataFitOnSpecSize(c) != sizing.DataTooLarge {
 		size = volumes.SpecSize(c)
 	}
 	step := steps.ResizeVolumes{Size: size, Why: "storage.size asks for it"}
@@ -32,7 +32,7 @@ func GrowVolumes(w *planner.Planner) {
 	if due := planAutomaticExpansion(w, size); due.to > size {
 		step = steps.ResizeVolumes{Size: due.to, Full: due.full, Why: due.why}
 	}
-	step.SizeInSpec = sizing.LargestInSpec(c)
+	step.SizeInSpec = sizing.LargestRequestedSize(c)
 	for _, v := range volumes.InUse(c) {
 		// Kubernetes only changes the request of a bound PVC, and only lowers it while it stays above the capacity.
 		asks := v.Request < step.Size || (v.Request > step.Size && v.Capacity < step.Size)
@@ -162,8 +162,8 @@ func reportOversizedVolumes(w *planner.Planner) {
 	switch oversized := sizing.HasOversizedVolumes(c); {
 	case !oversized && has > wanted:
 		w.Report(larger().Then("They will not shrink, because their size did not come from storage.size"))
-	case oversized && sizing.FitOnSpecSize(c) == sizing.DataTooLarge:
-		room := sizing.LimitOnSpecSize(c) / 100 * sizing.RoomyPercent
+	case oversized && sizing.DataFitOnSpecSize(c) == sizing.DataTooLarge:
+		room := sizing.MaxDatabaseOnSpecSize(c) / 100 * sizing.RoomyPercent
 		w.Report(larger().Suggest(reasons.ShrinkForSmallerVolumes.With(state.FormatBytes(room))))
 	}
 }

@@ -46,16 +46,16 @@ func neededExpansion(c *state.Cluster, size int64) volumeExpansion {
 			g.why = fmt.Sprintf("the data fills more than %d%% of the quota", sizing.HighPercent)
 			if quota(limit) > quota(size) {
 				enough := func(size int64) bool { return state.Percent(p.DBSizeInUse, quota(size)) < sizing.HighPercent }
-				g.to = max(g.to, sizing.SizeUntil(size, limit, enough))
+				g.to = max(g.to, sizing.GrowUntilEnough(size, limit, enough))
 			}
 		case p.Answered && !databaseFitsVolume(c, p.DBSize, size):
 			g.why = "the database leaves too little free space on its volume"
 			fits := func(size int64) bool { return databaseFitsVolume(c, p.DBSize, size) }
-			g.to = max(g.to, sizing.SizeUntil(size, limit, fits))
+			g.to = max(g.to, sizing.GrowUntilEnough(size, limit, fits))
 		}
 	}
 	if r := c.ActiveReseed(); r != nil && r.Outgrown() > 0 {
-		g.why, g.to = "the backup needs a larger volume", max(g.to, sizing.ForData(c, r.Outgrown()))
+		g.why, g.to = "the backup needs a larger volume", max(g.to, sizing.VolumeSizeForDatabase(c, r.Outgrown()))
 	}
 	g.to = min(g.to, limit)
 	g.stuck = g.to <= size
@@ -81,7 +81,7 @@ func databaseFitsVolume(c *state.Cluster, file, volumeSize int64) bool {
 	if volumeSize < member.SmallestVolume && slices.ContainsFunc(c.Members, walMayExceedReservedSpace(c)) {
 		return file < volumeSize/5*3
 	}
-	return file < sizing.RoomBesideLog(volumeSize)
+	return file < sizing.RoomForDatabase(volumeSize)
 }
 
 // walMayExceedReservedSpace returns a predicate for members whose write-ahead log may exceed its reserved space until

@@ -59,7 +59,7 @@ func reportMissingResizer(w *planner.Planner) {
 		slices.ContainsFunc(volumes.InUse(c), takenUp) {
 		return
 	}
-	do := reasons.VolumeNotExpanded.Action.With(remedy.RequestReplacement(c, waiting[0]))
+	do := reasons.VolumeNotExpanded.Action.With(remedy.ReplaceCommand(c, waiting[0]))
 	if sizing.DownOnFullVolumes(c) {
 		do = reasons.RecoverToNewVolumes.With(c.Object.Name, c.Object.Namespace)
 	}

@@ -49,7 +49,7 @@ func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 	}
 	why := r.Words().Filled
 	// Invariant: no new member serves while an old one answers.
-	if seeding.StartsBehindLock(c) {
+	if seeding.MayStartWithDatabaseLocked(c) {
 		why = "the source is copied, and all of its members are stopping"
 	} else if waitForOldEtcdToStop(w, r) {
 		return
@@ -62,8 +62,8 @@ func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 func runTrialCopy(w *planner.Planner, r *state.Reseed) {
 	c, source, s := w.Cluster, takeovers.SourceOf(w.Cluster), r.SeedPod
 	switch {
-	case takeovers.TrialOutdated(c, r):
-		seeding.CancelReseed(w, r)
+	case takeovers.TrialCopyOutdated(c, r):
+		seeding.CancelRestoreOrRecovery(w, r)
 	case len(source.Conflicts) > 0:
 		refuseTakeover(w, reasons.TakeoverRefused,
 			"this cluster needs names that are already in use: "+state.Abbreviate(source.Conflicts), reasons.RenameCluster)
@@ -73,13 +73,15 @@ func runTrialCopy(w *planner.Planner, r *state.Reseed) {
 		refuseTakeover(w, reasons.TakeoverRefused, "a dry run shows that Kubernetes rejects "+source.Rejected,
 			reasons.AllowRejectedObject)
 	case s == nil && c.Source != nil && aliases.AwaitsDNSProbe(c):
-		w.Signals.Needs.Takeover = &planner.TakeoverObjects{Slices: aliases.DNSProbe(c), Services: aliases.DNSProbe(c)}
+		w.Signals.Needs.Takeover = &planner.TakeoverObjects{
+			Slices: aliases.DNSProbeAliases(c), Services: aliases.DNSProbeAliases(c),
+		}
 		w.Report(reasons.Wait(v1alpha1.ReasonTrialCopy, "a DNS name is being published for the trial Pod to resolve").
 			Blocking(planner.Everything))
 	case s == nil || s.Report == nil || !r.HasVolume():
-		seeding.SeedVolume(w, r)
+		seeding.FillNewVolume(w, r)
 	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
-		seeding.RestartSeedPod(w, r, "the spec has changed")
+		seeding.RestartCopyPod(w, r, "the spec has changed")
 	default:
 		beginTakeoverIfApproved(w, r, r.Trial())
 	}
@@ -89,12 +91,12 @@ func runTrialCopy(w *planner.Planner, r *state.Reseed) {
 // stopping the old etcd's writes is in order.
 func beginTakeoverIfApproved(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	c, id := w.Cluster, metadata.FormatID(trial.ClusterID)
-	if why, do := takeovers.WhyUnfit(c, trial.SourceReport); why != "" {
+	if why, do := takeovers.WhySourceUnsuitable(c, trial.SourceReport); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why,
 			reasons.RetryAfterSourceFix.With(do, takeovers.RepeatTrialCommand(c, r)))
 		return
 	}
-	if why, do := takeovers.SpecAgainstTrial(c, trial); why != "" {
+	if why, do := takeovers.WhySpecPreventsStart(c, trial); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why, do)
 		return
 	}
@@ -109,10 +111,10 @@ func beginTakeoverIfApproved(w *planner.Planner, r *state.Reseed, trial *state.T
 	if c.Source != nil {
 		w.Signals.Needs.Takeover = objectsCreatedAtCutover(c, r)
 	}
-	why, do := takeovers.NotReadyToFence(c, r)
+	why, do := takeovers.WhyCannotBlockWrites(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
 	// Invariant: writes are stopped only if the cluster that answered has the ID in spec.adopt.takeOver.
-	case consent != nil && !takeovers.ConsentsTo(c, trial):
+	case consent != nil && !takeovers.IsApproved(c, trial):
 		refuseTakeover(w, reasons.TakeoverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at "+
 			"spec.adopt.endpoints has the ID %s", *consent, id), reasons.CheckSourceEndpoints)
 	case why != "":
@@ -131,7 +133,7 @@ func beginTakeoverIfApproved(w *planner.Planner, r *state.Reseed, trial *state.T
 
 // askToApproveTakeover reports the successful trial copy with its warnings, and asks the user to approve the takeover.
 func askToApproveTakeover(w *planner.Planner, t *state.Trial) {
-	c, pause := w.Cluster, takeovers.ExpectedPause(t)
+	c, pause := w.Cluster, takeovers.ExpectedWritePause(t)
 	do := reasons.TakeOver.With(takeovers.AdoptCommand(c), t.ClusterID)
 	w.Report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
 		"the source is unchanged", t.ClusterID, t.Version, state.Count(len(t.Members), "member"), state.FormatBytes(t.Size))).
@@ -153,7 +155,7 @@ func stopWritesAndTakeFinalCopy(w *planner.Planner, r *state.Reseed) {
 	}
 	switch {
 	case s == nil || s.Report == nil || !r.HasVolume():
-		seeding.SeedVolume(w, r)
+		seeding.FillNewVolume(w, r)
 	// Invariant: only a copy that was taken while the old etcd's writes were stopped becomes the cluster's data, never the
 	// trial copy.
 	case s.Report.Source == nil || !s.Report.Source.Fenced:
@@ -166,7 +168,7 @@ func stopWritesAndTakeFinalCopy(w *planner.Planner, r *state.Reseed) {
 		w.Propose(unconditional, steps.RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
 			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
 	default:
-		seeding.SeedVolume(w, r)
+		seeding.FillNewVolume(w, r)
 	}
 }
 
@@ -185,7 +187,8 @@ func waitForOldEtcdToStop(w *planner.Planner, r *state.Reseed) bool {
 		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
 		w.Report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
 			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
-			Do(reasons.StartSourceIfUnsure.With(takeovers.PatchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())))).
+			Do(reasons.StartSourceIfUnsure.With(
+				takeovers.PatchAdoptCommand(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())))).
 			Blocking(planner.Everything).Brief())
 	case c.Now.Before(silent.Add(drainTime)):
 		reportWaitForOpenStreams(w)
@@ -227,7 +230,7 @@ func blockStartWhileOldEtcdRuns(w *planner.Planner, r *state.Reseed) {
 		}
 		w.Report(reasons.TakeoverRefused.With("no member starts: the source has come back after the switch, and has " +
 			"accepted writes that the copy lacks").Do(reasons.KeepUsingSource).Blocking(planner.Everything).Brief())
-	case seeding.StartsBehindLock(c):
+	case seeding.MayStartWithDatabaseLocked(c):
 		return
 	case len(takeovers.SourceOf(c).Answering) > 0:
 		askToStopOldEtcd(w, time.Time{}, "It has come back after the switch: if it has an alarm, do not disarm it")
@@ -275,9 +278,9 @@ func discardCanceledTakeover(w *planner.Planner, r *state.Reseed) {
 		reportFinalCopyKept(w, r)
 	// Invariant: the copy is deleted only once the user has removed the approval, because a shutdown of the old etcd may
 	// still be under way.
-	case takeovers.ConsentsTo(c, t.Trial):
+	case takeovers.IsApproved(c, t.Trial):
 		w.Report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
-			Suggest(takeovers.ReviewAdvice(t.Trial)).Do(reasons.RetryTakeover.With(takeovers.RetryCommand(c))).
+			Suggest(takeovers.ReviewSourceUsersAdvice(t.Trial)).Do(reasons.RetryTakeover.With(takeovers.RetryCommand(c))).
 			Blocking(planner.Everything).Brief())
 	case present:
 		w.Propose(unconditional, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)

@@ -36,7 +36,7 @@ func RollBack(w *planner.Planner) {
 	switch t := r.Takeover; {
 	case stopMembersForRollBack(w):
 	case t.Resumed:
-		seeding.DeleteHolder(w)
+		seeding.DeleteVolumeHolderPod(w)
 		w.Report(reasons.RolledBack.With(fmt.Sprint(t.Copy.Revision)).Blocking(planner.Everything))
 	default:
 		resumeWritesOnOldEtcd(w, r)

@@ -21,7 +21,7 @@ func Begin(w *planner.Planner) {
 	switch {
 	case c.Object.Spec.Adopt == nil || c.Latch == nil:
 	case c.IsNew():
-		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: takeovers.OriginOfSpec(c.Object.Spec.Adopt)}
+		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: takeovers.SourceInSpec(c.Object.Spec.Adopt)}
 		begun.ID = records.RestoreID(begun)
 		w.Propose(planner.Creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()},
 			v1alpha1.ReasonTrialCopy, state.TrialWords.Asked)
@@ -39,11 +39,11 @@ func Begin(w *planner.Planner) {
 func Advance(w *planner.Planner) {
 	switch r, takeover := w.Cluster.ActiveReseed(), w.Cluster.Takeover(); {
 	case w.Cluster.IsTakeoverCanceled(takeover):
-		seeding.DeleteHolder(w)
+		seeding.DeleteVolumeHolderPod(w)
 		undoTakeover(w, takeover)
 		w.End()
 	case r.Kind() == state.KindTakeover:
-		seeding.HoldVolume(w, r)
+		seeding.KeepVolumeAttached(w, r)
 		planTakeoverStep(w, r)
 		w.End()
 	case r == nil:

@@ -68,8 +68,8 @@ func whyNewMemberIsNeeded(c *state.Cluster) string {
 			return m.Name + " is lost: " + why
 		}
 	}
-	if n := c.VoterCount(); n < drift.VoterGoal(c) {
-		return fmt.Sprintf("%d voters are needed, and etcd has %d", drift.VoterGoal(c), n)
+	if n := c.VoterCount(); n < drift.TargetVoterCount(c) {
+		return fmt.Sprintf("%d voters are needed, and etcd has %d", drift.TargetVoterCount(c), n)
 	}
 	return ""
 }
@@ -78,18 +78,18 @@ func whyNewMemberIsNeeded(c *state.Cluster) string {
 // entries of etcd 3.5. Enabling a downgrade is what makes etcd save one. It reports whether that is in progress.
 func forceRaftSnapshots(w *planner.Planner) bool {
 	c := w.Cluster
-	name := versions.MemberWithOldLog(c)
+	name := versions.MemberWithIncompatibleWAL(c)
 	if name == "" {
 		return false
 	}
 	below := c.DowngradeTarget()
 	switch {
-	case below == "" && c.Etcd.ClusterVersion == versions.SnapshotMinor && versions.WhyMinorMustWait(c) == "" &&
+	case below == "" && c.Etcd.ClusterVersion == versions.SnapshotMinor && versions.WhyMinorChangeMustWait(c) == "" &&
 		allAtClusterVersion(c) && whyNewMemberIsNeeded(c) == "":
 		w.Propose(planner.Membership, steps.EnableDowngrade{Target: "3.5", Save: true}, v1alpha1.ReasonUpgrading, fmt.Sprintf(
 			"the log of %s may contain entries from etcd 3.5, which etcd %s cannot read", name, c.Version()))
 		return true
-	case below == "" || whyNewMemberIsNeeded(c) != "" || !versions.LogsSaved(c):
+	case below == "" || whyNewMemberIsNeeded(c) != "" || !versions.UpgradeSnapshotsBegun(c):
 		return false
 	case allAtStorageVersion(c, below):
 		w.Ensure(steps.RecordSnapshots{Members: memberIDs(c)})
@@ -103,7 +103,7 @@ func forceRaftSnapshots(w *planner.Planner) bool {
 // clearRaftSnapshotRecord clears the record that the members have saved raft snapshots, if the spec asks for etcd 3.5
 // again. That version writes new log entries that a later upgrade cannot read.
 func clearRaftSnapshotRecord(w *planner.Planner) {
-	if releases.Older(w.Cluster.Version(), versions.SnapshotMinor) && versions.LogsSaved(w.Cluster) {
+	if releases.Older(w.Cluster.Version(), versions.SnapshotMinor) && versions.UpgradeSnapshotsBegun(w.Cluster) {
 		w.Ensure(steps.RecordSnapshots{})
 	}
 }

@@ -35,8 +35,9 @@ func ResolveVersionStall(w *planner.Planner) {
 		return
 	}
 	to := leadership.Successor(c, *leader, true)
-	if to == nil || leadership.StallsVersion(c, *to) || nodes.IsCordoned(c, *to) || traffic.TooSlowToLead(c, *to) ||
-		procedures.AwaitLinks(w, leader.ID, v1alpha1.ReasonUpgrading) != "" {
+	if to == nil || leadership.StalledClusterVersion(c, *to) || nodes.IsCordoned(c, *to) ||
+		traffic.TooSlowToLead(c, *to) ||
+		procedures.AwaitFollowerConnections(w, leader.ID, v1alpha1.ReasonUpgrading) != "" {
 		return
 	}
 	w.Propose(planner.Leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},

@@ -158,11 +158,11 @@ func fixVersionTooOldForData(w *planner.Planner) {
 			w.Report(reasons.Wait(v1alpha1.ReasonVersionRefused,
 				fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s", wanted, m.Name, later)).
 				Do(reasons.UseReleaseOfMinor.With(later)))
-		case m.Volume == nil && launch.SameFlags(c, m, wanted):
-			w.Propose(planner.Creation, procedures.PatchStep(c, m, wanted), v1alpha1.ReasonStartingMember,
+		case m.Volume == nil && launch.VersionKeepsFlags(c, m, wanted):
+			w.Propose(planner.Creation, procedures.PatchImageStep(c, m, wanted), v1alpha1.ReasonStartingMember,
 				"its data is from a later minor version")
 		case m.Volume == nil:
-			advice := reasons.ReplaceMember.With(remedy.RequestReplacement(c, m))
+			advice := reasons.ReplaceMember.With(remedy.ReplaceCommand(c, m))
 			if c.VoterCount() == 1 {
 				advice = reasons.CopyDataToNewCluster
 			}
