@@ -13,13 +13,13 @@ import (
 // reads. The Secrets and PVCs are the user's and have no label to select them by, so all are cached, stripped to a few
 // fields.
 func archiveCacheOptions() cache.Options {
-	return cache.Options{DefaultTransform: stripUserObject, ByObject: map[client.Object]cache.ByObject{
-		&corev1.Pod{}: {Label: hasLabelSelector(jobs.LabelArchive), Transform: cache.TransformStripManagedFields()},
+	return cache.Options{DefaultTransform: stripSecretOrPVC, ByObject: map[client.Object]cache.ByObject{
+		&corev1.Pod{}: {Label: labelExistsSelector(jobs.LabelArchive), Transform: cache.TransformStripManagedFields()},
 	}}
 }
 
-// stripUserObject keeps the name and version, and the access modes of a PVC. Annotations can hold a Secret's data.
-func stripUserObject(obj any) (any, error) {
+// stripSecretOrPVC keeps the name and version, and the access modes of a PVC. Annotations can hold a Secret's data.
+func stripSecretOrPVC(obj any) (any, error) {
 	name := func(m metav1.ObjectMeta) metav1.ObjectMeta {
 		return metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name, ResourceVersion: m.ResourceVersion}
 	}

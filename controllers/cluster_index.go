@@ -28,15 +28,15 @@ func indexedKinds() []client.Object {
 
 func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
 	for _, kind := range indexedKinds() {
-		if err := indexer.IndexField(ctx, kind, clusterIndex, clusterNamed); err != nil {
+		if err := indexer.IndexField(ctx, kind, clusterIndex, clusterIndexValues); err != nil {
 			return fmt.Errorf("index %T by cluster: %w", kind, err)
 		}
 	}
-	return errors.Join(indexer.IndexField(ctx, &corev1.Pod{}, nodeIndex, nodeNamed),
-		indexer.IndexField(ctx, &corev1.PersistentVolumeClaim{}, nodeIndex, nodeNamed))
+	return errors.Join(indexer.IndexField(ctx, &corev1.Pod{}, nodeIndex, nodeIndexValues),
+		indexer.IndexField(ctx, &corev1.PersistentVolumeClaim{}, nodeIndex, nodeIndexValues))
 }
 
-func clusterNamed(obj client.Object) []string {
+func clusterIndexValues(obj client.Object) []string {
 	return []string{obj.GetLabels()[metadata.LabelCluster]}
 }
 

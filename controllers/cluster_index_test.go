@@ -19,7 +19,7 @@ import (
 func TestClusterClient_ListsByIndex(t *testing.T) {
 	builder := fake.NewClientBuilder().WithObjects(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "all"}})
 	for _, kind := range indexedKinds() {
-		builder = builder.WithIndex(kind, clusterIndex, clusterNamed)
+		builder = builder.WithIndex(kind, clusterIndex, clusterIndexValues)
 	}
 	for _, cluster := range []string{"demo", "other"} {
 		builder = builder.WithObjects(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{

@@ -96,10 +96,10 @@ func TestWritten_TrustsCacheAgainAfterLag(t *testing.T) {
 		{"is behind for so long that an earlier state may have been restored", func(*v1alpha1.EtcdCluster) {}, 2 * cacheLag, "7"},
 	} {
 		t.Run("when it "+tt.what, func(t *testing.T) {
-			w := written{wrote, now}
+			w := lastStatusWrite{wrote, now}
 			seen := cached.DeepCopy()
 			tt.change(seen)
-			if got := w.newest(seen, now.Add(tt.after)); got.ResourceVersion != tt.want {
+			if got := w.newerOfCachedAndWritten(seen, now.Add(tt.after)); got.ResourceVersion != tt.want {
 				t.Errorf("resource version %s is taken, want %s", got.ResourceVersion, tt.want)
 			}
 		})

@@ -32,7 +32,8 @@ import (
 )
 
 const (
-	// unsettledPoll is when to check again whether the cache shows our own write. Usually the watch event comes first.
+	// unsettledPoll is the delay before checking again whether the cache shows the operator's own last write. Usually the
+	// watch event comes first.
 	unsettledPoll = time.Second
 	// conflictRetry is the delay after a conflicting status write, so that the cache can catch up. It doubles each
 	// time, up to conflictLimit: while a watch is interrupted, the cache lags until client-go reconnects.
@@ -59,8 +60,8 @@ type EtcdClusterReconciler struct {
 	// Conflicts backs off the reconciles of a cluster whose status write keeps conflicting.
 	Conflicts workqueue.TypedRateLimiter[reconcile.Request]
 
-	clusters   memory.PerCluster[*clusterMemory]
-	protection protection
+	clusters            memory.PerCluster[*clusterMemory]
+	deletionPolicyCheck deletionPolicyCheck
 }
 
 // Environment is everything outside of an EtcdClusterReconciler: Kubernetes, etcd, time and randomness. The operator
@@ -107,7 +108,7 @@ func NewEtcdClusterReconciler(env Environment, opts Options) *EtcdClusterReconci
 	r.Executor = &act.Executor{
 		Client: env.Client, Live: env.Live, Etcd: env.Etcd, PromoteAs: env.PromoteAs, Sources: env.Sources,
 		NewToken: env.NewToken, Operations: operations, Prefetcher: &act.Prefetcher{Go: env.Go},
-		Observer: r.Observer, Expect: r.Expect, Reverted: r.reportReverted,
+		Observer: r.Observer, Expect: r.Expect, Reverted: r.reportRevertedChange,
 	}
 	return r
 }
@@ -142,18 +143,18 @@ func NewConflicts() workqueue.TypedRateLimiter[reconcile.Request] {
 func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	obj := &v1alpha1.EtcdCluster{}
 	if err := r.Client.Get(ctx, req.NamespacedName, obj); err != nil {
-		var unreadable *unreadableError
+		var unreadable *unreadableSpecError
 		switch {
 		case apierrors.IsNotFound(err):
 			return ctrl.Result{}, r.forget(ctx, req)
 		case errors.As(err, &unreadable):
-			return r.skipUnreadable(ctx, req, unreadable)
+			return r.skipClusterWithUnreadableSpec(ctx, req, unreadable)
 		}
 		return ctrl.Result{}, fmt.Errorf("read the EtcdCluster: %w", err)
 	}
-	obj = r.memoryOf(obj).written.newest(obj, r.Observer.Now())
+	obj = r.memoryOf(obj).written.newerOfCachedAndWritten(obj, r.Observer.Now())
 	r.Metrics.markFirstSeen(req.NamespacedName, r.Observer.Now())
-	unsettled, err := r.Expect.Unsettled(ctx, req.NamespacedName)
+	unsettled, err := r.Expect.WriteMissingFromCache(ctx, req.NamespacedName)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -169,9 +170,10 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	log.FromContext(ctx).V(1).Info("Planned", "step", fmt.Sprint(d.Step), "rule", d.Rule, "reason", d.Reason,
 		"rules", d.Rules, "waits", d.Problems.Blockers())
 	o := r.act(ctx, c, d)
-	err = r.reportInTime(ctx, c, d, o)
+	err = r.reportEvenAfterTimeout(ctx, c, d, o)
 	if o.err != nil {
-		// Not returned: the backoff for one failing ensure must not delay everything else.
+		// The error is logged and not returned, because controller-runtime's backoff for one failing update would delay all
+		// other work on the cluster.
 		log.FromContext(ctx).Error(o.err, "Step failed; retrying")
 	}
 	if apierrors.IsConflict(err) {
@@ -183,15 +185,15 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		return ctrl.Result{}, err
 	}
 	r.Metrics.markReported(req.NamespacedName, c.Now)
-	after := r.next(c, d, o)
+	after := r.nextReconcileDelay(c, d, o)
 	if after > connectedTime {
 		r.Etcd.Retain(req.String(), nil)
 	}
 	return ctrl.Result{RequeueAfter: after}, nil
 }
 
-// outcome is the result of carrying out a decision.
-type outcome struct {
+// actOutcome is the result of executing the steps that one reconcile has planned.
+type actOutcome struct {
 	// done is true when the decision's step was executed.
 	done bool
 	// news are the completed ensures (routine updates that run before the step) that deserve an event.
@@ -213,29 +215,29 @@ type outcome struct {
 // failed ensure does not block the step, because a step that relies on an ensure is not planned until its effect is
 // observed. The exception is the NetworkPolicy of a new cluster: without it anyone could reach the members, so they are
 // not started.
-func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d plan.Decision) outcome {
-	var o outcome
+func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d plan.Decision) actOutcome {
+	var o actOutcome
 	open := false
 	r.Executor.Reconciler(c).Begin(c.Object, c.Now)
 	if c.LastReport().Current { // an edit may remove a load balancer
 		r.Executor.Reconciler(c).KeepExposed(c.Remembered().ExposedServices)
 	}
 	for _, s := range d.Ensures {
-		share, cancel := withEnsureTimeout(ctx)
-		done := r.do(share, c, s, &o)
+		share, cancel := withShareOfDeadline(ctx)
+		done := r.executeStep(share, c, s, &o)
 		cancel()
-		if done && newsworthy(c, s) {
+		if done && ensureDeservesEvent(c, s) {
 			o.news = append(o.news, s)
 		}
 		policy, is := s.(steps.ApplyNetworkPolicy)
 		open = open || (is && policy.Wanted && !done && !c.Formed())
 	}
 	if _, starts := d.Step.(steps.StartMembers); d.Step != nil && (!starts || !open) {
-		o.done = r.do(ctx, c, d.Step, &o)
+		o.done = r.executeStep(ctx, c, d.Step, &o)
 	}
-	o.early = r.seesEditFirst(c, o)
+	o.early = r.specEditJustBegan(c, o)
 	if o.early {
-		o.later = soonest(o.later, unsettledPoll)
+		o.later = shorterNonZero(o.later, unsettledPoll)
 	}
 	return o
 }
@@ -243,9 +245,9 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 // maxEarly is how many reconciles in a row may keep a new spec from being reported as Ready.
 const maxEarly = 10
 
-// seesEditFirst reports whether the status does not reflect the edited spec yet, and this reconcile has only begun to
-// apply the edit. The cluster must then not be reported as Ready.
-func (r *EtcdClusterReconciler) seesEditFirst(c *state.Cluster, o outcome) bool {
+// specEditJustBegan reports whether the status does not reflect the edited spec yet, and this reconcile has only begun
+// to apply the edit. The cluster must then not be reported as Ready.
+func (r *EtcdClusterReconciler) specEditJustBegan(c *state.Cluster, o actOutcome) bool {
 	mem := r.memoryOf(c.Object)
 	if ptr.Deref(c.Object.Status.ObservedGeneration, 0) == c.Object.Generation {
 		mem.early = 0
@@ -255,10 +257,10 @@ func (r *EtcdClusterReconciler) seesEditFirst(c *state.Cluster, o outcome) bool 
 	return mem.early <= maxEarly && (o.later > 0 || r.Expect.Pending(client.ObjectKeyFromObject(c.Object)))
 }
 
-// withEnsureTimeout returns the context for one ensure (a routine update before the step), with half of the remaining
+// withShareOfDeadline returns the context for one ensure (a routine update before the step), with half of the remaining
 // time, excluding the time reserved for the step. So an ensure that waits for a hanging webhook does not block the
 // others or the step.
-func withEnsureTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+func withShareOfDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
 	deadline, limited := ctx.Deadline()
 	if !limited {
 		return context.WithCancel(ctx)
@@ -266,10 +268,10 @@ func withEnsureTimeout(ctx context.Context) (context.Context, context.CancelFunc
 	return context.WithTimeout(ctx, max(ensureTime, (time.Until(deadline)-stepTime)/2))
 }
 
-func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s steps.Step, o *outcome) bool {
+func (r *EtcdClusterReconciler) executeStep(ctx context.Context, c *state.Cluster, s steps.Step, o *actOutcome) bool {
 	err := r.Executor.Do(ctx, c, s)
-	after, later := act.Later(err)
-	r.Metrics.step(s, err, later)
+	after, later := act.RetryDelayIfTransient(err)
+	r.Metrics.countStep(s, err, later)
 	var refused *act.RefusedError
 	switch {
 	case err == nil:
@@ -277,13 +279,13 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s step
 	case errors.As(err, &refused):
 		log.FromContext(ctx).V(1).Info("Refused", "step", s.String(), "cause", err.Error())
 		o.problems, o.settles = append(o.problems, refused.Problems...), o.settles || refused.Live
-		o.later = soonest(o.later, cmp.Or(after, poll))
+		o.later = shorterNonZero(o.later, cmp.Or(after, poll))
 	case errors.Is(err, act.ErrConflict):
 		o.problems = append(o.problems, reasons.WaitOn(v1alpha1.ReasonOwnershipConflict, err))
-		o.later = soonest(o.later, poll)
+		o.later = shorterNonZero(o.later, poll)
 	case later:
 		log.FromContext(ctx).V(1).Info("Not possible yet", "step", s.String(), "cause", err.Error())
-		o.later = soonest(o.later, after)
+		o.later = shorterNonZero(o.later, after)
 	default:
 		message := err.Error()
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -291,33 +293,33 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s step
 		}
 		o.problems = append(o.problems, reasons.OfError(err).ShownAs(v1alpha1.ReasonActionFailed, message))
 		o.err = errors.Join(o.err, err)
-		o.later = soonest(o.later, failedRetry)
+		o.later = shorterNonZero(o.later, failedRetry)
 	}
 	return false
 }
 
-// next returns the delay until the next reconcile if no event arrives.
-func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcome) time.Duration {
-	settling := o.settles || d.AwaitsEtcd || isSettling(c)
-	after := r.memoryOf(c.Object).polls.after(c.Now, r.Observer.Now(), settling, o.done || memberJustStarted(c))
+// nextReconcileDelay returns the delay until the next reconcile if no event arrives.
+func (r *EtcdClusterReconciler) nextReconcileDelay(c *state.Cluster, d plan.Decision, o actOutcome) time.Duration {
+	settling := o.settles || d.AwaitsEtcd || etcdRunsButIsUnhealthy(c)
+	after := r.memoryOf(c.Object).pollSchedule.nextDelay(c.Now, r.Observer.Now(), settling, o.done || memberJustStarted(c))
 	if !settling && len(d.Problems.Blockers()) == 0 && c.AllVotersHealthy() {
-		after = max(after, restingPoll(r.Metrics.clusters()))
+		after = max(after, idlePollInterval(r.Metrics.clusterCount()))
 	}
 	if c.Etcd.Written {
-		after = soonest(after, max(busyPoll, busyShare*time.Duration(r.Metrics.clusters())))
+		after = shorterNonZero(after, max(busyPoll, busyShare*time.Duration(r.Metrics.clusterCount())))
 	}
 	if d.Wake > 0 {
-		after = soonest(after, d.Wake)
+		after = shorterNonZero(after, d.Wake)
 	}
-	after = soonest(o.later, after)
+	after = shorterNonZero(o.later, after)
 	if o.done {
 		after = again
 	}
 	return after
 }
 
-// soonest is the shorter of two durations, where zero means never.
-func soonest(a, b time.Duration) time.Duration {
+// shorterNonZero is the shorter of two durations, where zero means never.
+func shorterNonZero(a, b time.Duration) time.Duration {
 	if a == 0 || (b != 0 && b < a) {
 		return b
 	}

@@ -9,9 +9,9 @@ import (
 // clusterMemory is all that the reconciler remembers about one cluster. The reconciles of a cluster never overlap, so
 // it needs no lock.
 type clusterMemory struct {
-	written    written
-	polls      polls
-	unreported unreported
+	written         lastStatusWrite
+	pollSchedule    pollSchedule
+	unreportedSteps unreportedSteps
 	// early counts the reconciles since the spec was edited, until status.observedGeneration has caught up.
 	early int
 }

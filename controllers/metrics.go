@@ -16,7 +16,7 @@ import (
 // Metrics holds the metrics of the clusters and of the operator's steps. A cluster's values are replaced atomically, so
 // a scrape never sees a partial update. They are removed when the cluster is deleted.
 type Metrics struct {
-	measured memory.PerCluster[measures]
+	measured memory.PerCluster[gaugeValues]
 	// reported is when each cluster was last observed and its status was up to date.
 	reported memory.PerCluster[time.Time]
 	steps    *prometheus.CounterVec
@@ -45,11 +45,11 @@ func (m *Metrics) Collect(out chan<- prometheus.Metric) {
 		all.collect(cluster, out)
 	}
 	for cluster, at := range m.reported.All() {
-		measures{{of: clusterObserved}: float64(at.Unix())}.collect(cluster, out)
+		gaugeValues{{of: clusterObserved}: float64(at.Unix())}.collect(cluster, out)
 	}
 }
 
-func (m *Metrics) step(s steps.Step, err error, later bool) {
+func (m *Metrics) countStep(s steps.Step, err error, later bool) {
 	result := "done"
 	switch {
 	case later:
@@ -60,9 +60,9 @@ func (m *Metrics) step(s steps.Step, err error, later bool) {
 	m.steps.WithLabelValues(stepName(s), result).Inc()
 }
 
-// observe replaces the values of the cluster.
-func (m *Metrics) observe(c *state.Cluster, report status.Report) {
-	m.measured.Keep(client.ObjectKeyFromObject(c.Object).String(), measure(c, report))
+// setClusterMetrics replaces the values of the cluster.
+func (m *Metrics) setClusterMetrics(c *state.Cluster, report status.Report) {
+	m.measured.Keep(client.ObjectKeyFromObject(c.Object).String(), computeClusterMetrics(c, report))
 }
 
 // markFirstSeen records when a cluster was first seen, so that an alert fires if it is never reconciled successfully.
@@ -72,8 +72,8 @@ func (m *Metrics) markFirstSeen(cluster client.ObjectKey, now time.Time) {
 	}
 }
 
-// clusters is the number of clusters.
-func (m *Metrics) clusters() int { return m.reported.Count() }
+// clusterCount is the number of clusters.
+func (m *Metrics) clusterCount() int { return m.reported.Count() }
 
 // markReported records that the status reflects the observation made at that time.
 func (m *Metrics) markReported(cluster client.ObjectKey, observed time.Time) {
@@ -85,10 +85,10 @@ func (m *Metrics) forget(cluster client.ObjectKey) {
 	m.reported.Forget(cluster.String())
 }
 
-// markUnreadable replaces the values of a cluster whose spec cannot be read, because they may be outdated.
-func (m *Metrics) markUnreadable(cluster client.ObjectKey) {
+// markSpecUnreadable replaces the values of a cluster whose spec cannot be read, because they may be outdated.
+func (m *Metrics) markSpecUnreadable(cluster client.ObjectKey) {
 	m.forget(cluster)
-	all := measures{}
+	all := gaugeValues{}
 	all.set(clusterCondition, 1, v1alpha1.ConditionActionRequired, "True")
 	all.set(clusterCondition, 1, v1alpha1.ConditionReady, "False")
 	all.set(clusterCondition, 1, v1alpha1.ConditionAvailable, "Unknown")

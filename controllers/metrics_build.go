@@ -7,8 +7,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// registerBuild exports the version of the running operator. If the metric is absent, no operator is running.
-func registerBuild(registry prometheus.Registerer, version string) {
+// registerBuildInfo exports the version of the running operator. If the metric is absent, no operator is running.
+func registerBuildInfo(registry prometheus.Registerer, version string) {
 	revision := ""
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {

@@ -82,21 +82,21 @@ func clusterGauge(name, help string, labels ...string) *gauge {
 	return g
 }
 
-// measures are the values of one cluster, keyed by metric and labels.
-type measures map[series]float64
+// gaugeValues are the values of one cluster, keyed by metric and labels.
+type gaugeValues map[series]float64
 
 type series struct {
 	of     *gauge
 	labels [4]string
 }
 
-func (m measures) set(of *gauge, value float64, labels ...string) {
+func (m gaugeValues) set(of *gauge, value float64, labels ...string) {
 	s := series{of: of}
 	copy(s.labels[:], labels)
 	m[s] = value
 }
 
-func (m measures) collect(cluster string, out chan<- prometheus.Metric) {
+func (m gaugeValues) collect(cluster string, out chan<- prometheus.Metric) {
 	namespace, name, _ := strings.Cut(cluster, "/")
 	for s, value := range m {
 		labels := []string{namespace, name}
@@ -107,10 +107,10 @@ func (m measures) collect(cluster string, out chan<- prometheus.Metric) {
 	}
 }
 
-// measure computes all metrics of a cluster.
-func measure(c *state.Cluster, report status.Report) measures {
+// computeClusterMetrics computes all metrics of a cluster.
+func computeClusterMetrics(c *state.Cluster, report status.Report) gaugeValues {
 	v := quorum.Project(health.QuorumMembers(c), quorum.Change{})
-	m := measures{}
+	m := gaugeValues{}
 	m.set(clusterAvailable, boolValue(c.Etcd.Serving))
 	m.set(clusterVoters, float64(v.Voters))
 	m.set(clusterHealthy, float64(v.Healthy))
@@ -142,7 +142,7 @@ func measure(c *state.Cluster, report status.Report) measures {
 	return m
 }
 
-func (m measures) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
+func (m gaugeValues) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
 	for _, b := range blockers {
 		m.set(clusterBlocked, 1, b.Reason)
 		if reasons.Of(b.Reason).NeedsAction && b.In(waits) {
@@ -156,7 +156,7 @@ func (m measures) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
 	}
 }
 
-func (m measures) setMember(member state.Member, leader string) {
+func (m gaugeValues) setMember(member state.Member, leader string) {
 	m.set(memberHealthy, boolValue(member.Health == state.Healthy), member.Name)
 	m.set(memberLeader, boolValue(member.Name == leader), member.Name)
 	if member.Slow() {

@@ -34,12 +34,12 @@ func TestTheExpiryMetric(t *testing.T) {
 			map[string]float64{"peer": year, "client": year, "operator": year, "client-ca": decade}},
 		{"without TLS", statetest.Formed(3), map[string]float64{}},
 	} {
-		m.observe(tc.cluster.Build(), status.Report{})
+		m.setClusterMetrics(tc.cluster.Build(), status.Report{})
 		if diff := cmp.Diff(tc.want, expiryMetric(t, registry)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", tc.name, diff)
 		}
 	}
-	m.observe(statetest.Formed(3).TLS().Build(), status.Report{})
+	m.setClusterMetrics(statetest.Formed(3).TLS().Build(), status.Report{})
 	m.forget(client.ObjectKey{Namespace: statetest.Namespace, Name: statetest.Name})
 	if left := expiryMetric(t, registry); len(left) > 0 {
 		t.Errorf("a deleted cluster still has the series %v", left)
@@ -87,7 +87,7 @@ func TestStatus_MajorityOnOneNode(t *testing.T) {
 		c := test.cluster.Build()
 		report := status.Of(c, plan.Next(c), nil)
 		s := report.Status
-		metric := measure(c, report)[series{of: clusterMajority, labels: [4]string{"node"}}]
+		metric := computeClusterMetrics(c, report)[series{of: clusterMajority, labels: [4]string{"node"}}]
 		node, ready := ptr.Deref(s.Quorum.MajorityNode, ""), meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady)
 		if node != test.node || metric != boolValue(test.node != "") || ready != test.ready {
 			t.Errorf("%s: majorityNode %q, metric %v, Ready %t; want %q and Ready %t", name, node, metric, ready, test.node, test.ready)

@@ -41,7 +41,7 @@ func TestPageOfMetrics_MatchesRegistry(t *testing.T) {
 	etcdarchive.NewMetrics(registered{})
 	etcdbackup.NewMetrics(registered{})
 	etcduser.NewMetrics(registered{})
-	registerBuild(registered{}, "v1")
+	registerBuildInfo(registered{}, "v1")
 	var want []string
 	for len(descriptions) > 0 {
 		is := (<-descriptions).String()

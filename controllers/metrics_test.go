@@ -68,7 +68,7 @@ func manual(s *v1alpha1.EtcdClusterSpec) {
 
 func observed(m *Metrics, b *statetest.Builder) {
 	c := b.Build()
-	m.observe(c, status.Of(c, plan.Next(c), nil))
+	m.setClusterMetrics(c, status.Of(c, plan.Next(c), nil))
 }
 
 func TestMetrics_LeaderAndHealth(t *testing.T) {

@@ -19,9 +19,9 @@ import (
 // ofOthers selects the objects that belong to no EtcdCluster.
 var ofOthers, _ = labels.Parse("!" + metadata.LabelCluster)
 
-// otherBudgets returns a note if a second PodDisruptionBudget selects a member's Pod, because Kubernetes never evicts a
-// Pod with two budgets. The note is only informational, so it is left out while the cache cannot be read.
-func otherBudgets(ctx context.Context, cached client.Reader, c *state.Cluster) reasons.Problems {
+// reportOverlappingPDB returns a note if a second PodDisruptionBudget selects a member's Pod, because Kubernetes never
+// evicts a Pod with two budgets. The note is only informational, so it is left out while the cache cannot be read.
+func reportOverlappingPDB(ctx context.Context, cached client.Reader, c *state.Cluster) reasons.Problems {
 	var budgets policyv1.PodDisruptionBudgetList
 	var pods corev1.PodList
 	here := client.InNamespace(c.Object.Namespace)

@@ -12,20 +12,20 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// ownerClient lets the first clusters after an installation start without delay. With the admission plugin
+// ownerRefFallbackClient lets the first clusters after an installation start without delay. With the admission plugin
 // OwnerReferencesPermissionEnforcement, the API server may not know a new CRD's kind for up to 30 s (k8s.io/apiserver
 // pkg/server/options/admission.go resets the plugin's REST mapper), and rejects owner references with
 // blockOwnerDeletion. Without that flag the plugin has nothing to look up. The only cost is that `kubectl delete
 // --cascade=foreground` does not wait for these objects.
-type ownerClient struct{ client.Client }
+type ownerRefFallbackClient struct{ client.Client }
 
 // Create implements client.Client.
-func (c ownerClient) Create(ctx context.Context, obj client.Object, opts ...client.CreateOption) error {
+func (c ownerRefFallbackClient) Create(ctx context.Context, obj client.Object, opts ...client.CreateOption) error {
 	return retryWithoutBlockOwnerDeletion(obj, func() error { return c.Client.Create(ctx, obj, opts...) })
 }
 
 // Patch implements client.Client.
-func (c ownerClient) Patch(
+func (c ownerRefFallbackClient) Patch(
 	ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption,
 ) error {
 	return retryWithoutBlockOwnerDeletion(obj, func() error { return c.Client.Patch(ctx, obj, patch, opts...) })

@@ -59,7 +59,7 @@ func TestOwnerClient_OwnerKindUnknown(t *testing.T) {
 					"cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion quorate.dev/v1alpha1 "+
 						`Kind EtcdCluster: no matches for kind "EtcdCluster" in version "quorate.dev/v1alpha1"`))
 			}
-			if err := write(t.Context(), ownerClient{api}); err != nil {
+			if err := write(t.Context(), ownerRefFallbackClient{api}); err != nil {
 				t.Errorf("%s, kind known %t: %v", way, known, err)
 				continue
 			}

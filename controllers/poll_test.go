@@ -30,7 +30,7 @@ func TestSettles(t *testing.T) {
 			probe(state.Probe{Err: "cannot be connected to"}), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := isSettling(tt.cluster.Build()); got != tt.want {
+			if got := etcdRunsButIsUnhealthy(tt.cluster.Build()); got != tt.want {
 				t.Errorf("settles: %v, want %v", got, tt.want)
 			}
 		})
@@ -59,7 +59,7 @@ func TestStarting_RecentlyStartedMember(t *testing.T) {
 }
 
 func TestPolls_BackOff(t *testing.T) {
-	var p polls
+	var p pollSchedule
 	start := time.Now()
 	usual := time.Duration(0)
 	for _, look := range []struct {
@@ -79,7 +79,7 @@ func TestPolls_BackOff(t *testing.T) {
 		{what: "it is unsettled again", at: 4 * time.Hour, settles: true, want: settlingPoll},
 	} {
 		now := start.Add(look.at)
-		got := p.after(now.Add(-look.took), now, look.settles, look.news)
+		got := p.nextDelay(now.Add(-look.took), now, look.settles, look.news)
 		if look.want == usual && (got < poll || got >= 2*poll) || look.want != usual && got != look.want {
 			t.Errorf("%s: requeued after %s, want %s (0s for %s to %s)", look.what, got, look.want, poll, 2*poll)
 		}
@@ -90,7 +90,7 @@ func TestRestingPoll_GrowsWithClusterCount(t *testing.T) {
 	for clusters, least := range map[int]time.Duration{
 		0: poll, 1: poll, 200: poll, 1000: 74 * time.Second, 100_000: 2 * time.Minute,
 	} {
-		if got := restingPoll(clusters); got < least || got >= 2*least {
+		if got := idlePollInterval(clusters); got < least || got >= 2*least {
 			t.Errorf("with %d clusters the interval is %s, want %s to %s", clusters, got, least, 2*least)
 		}
 	}

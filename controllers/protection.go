@@ -23,10 +23,10 @@ const (
 	protectionTimeout = 5 * time.Second
 )
 
-// protection remembers whether the admission policy that enforces spec.deletionProtection (config/crd/policy) is
-// installed. The policy is polled only while a cluster sets that field. A watch would keep an operator without that
+// deletionPolicyCheck remembers whether the admission policy that enforces spec.deletionProtection (config/crd/policy)
+// is installed. The policy is polled only while a cluster sets that field. A watch would keep an operator without that
 // permission from starting.
-type protection struct {
+type deletionPolicyCheck struct {
 	mu      sync.Mutex
 	checked time.Time
 	missing bool
@@ -34,7 +34,7 @@ type protection struct {
 
 // problems reports a cluster that asks for deletion protection while nothing enforces it. If the policy cannot be read,
 // the last result stands.
-func (p *protection) problems(ctx context.Context, live client.Reader, c *state.Cluster) reasons.Problems {
+func (p *deletionPolicyCheck) problems(ctx context.Context, live client.Reader, c *state.Cluster) reasons.Problems {
 	if !ptr.Deref(c.Object.Spec.DeletionProtection, false) || c.NamespaceDeleting {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (p *protection) problems(ctx context.Context, live client.Reader, c *state.
 	defer p.mu.Unlock()
 	if c.Now.Sub(p.checked) >= protectionPoll {
 		p.checked = c.Now
-		if enforced, err := protectionEnforced(ctx, live); err != nil {
+		if enforced, err := isDeletionProtectionEnforced(ctx, live); err != nil {
 			log.FromContext(ctx).Error(err, "Cannot check whether spec.deletionProtection is enforced")
 		} else {
 			p.missing = !enforced
@@ -57,9 +57,9 @@ func (p *protection) problems(ctx context.Context, live client.Reader, c *state.
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,verbs=list
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicies,verbs=get
 
-// protectionEnforced reports whether the admission policy for deletion protection exists, with a binding that denies
-// requests.
-func protectionEnforced(ctx context.Context, live client.Reader) (bool, error) {
+// isDeletionProtectionEnforced reports whether the admission policy for deletion protection exists, with a binding that
+// denies requests.
+func isDeletionProtectionEnforced(ctx context.Context, live client.Reader) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, protectionTimeout)
 	defer cancel()
 	var bindings admissionv1.ValidatingAdmissionPolicyBindingList

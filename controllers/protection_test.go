@@ -33,7 +33,7 @@ func TestProtection_NotEnforcedIsReported(t *testing.T) {
 		},
 	}).Build()
 	c := statetest.Formed(3).Build()
-	var p protection
+	var p deletionPolicyCheck
 	if got := p.problems(t.Context(), with(), c); len(got) > 0 {
 		t.Errorf("a cluster that does not ask for protection gets %v", got)
 	}

@@ -15,14 +15,15 @@ import (
 // maxRecent is the number of entries in status.recent.
 const maxRecent = 20
 
-// unreported buffers completed steps until the status is written anyway, so that status.recent causes no extra writes.
-type unreported struct {
+// unreportedSteps buffers completed steps until the status is written anyway, so that status.recent causes no extra
+// writes.
+type unreportedSteps struct {
 	list []v1alpha1.Happening
 	// since is when the oldest step in list was completed.
 	since time.Time
 }
 
-func (u *unreported) add(done []v1alpha1.Happening, now time.Time) {
+func (u *unreportedSteps) add(done []v1alpha1.Happening, now time.Time) {
 	if len(done) == 0 {
 		return
 	}
@@ -49,32 +50,33 @@ func prependRecent(news, past []v1alpha1.Happening) []v1alpha1.Happening {
 	return list[:min(len(list), maxRecent)]
 }
 
-// stepsDone returns the status.recent entries for the steps of one reconcile, newest first, worded like their events.
-func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
+// recentEntriesForSteps returns the status.recent entries for the steps of one reconcile, newest first, worded like
+// their events.
+func recentEntriesForSteps(d plan.Decision, o actOutcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	if o.done {
-		list = append(list, happening(now, d.Activity, status.DescribeCompletedStep(d)))
+		list = append(list, newRecentEntry(now, d.Activity, status.DescribeCompletedStep(d)))
 	}
 	for _, s := range o.news {
-		list = append(list, happening(now, reasonOf(s), newsNote(s)))
+		list = append(list, newRecentEntry(now, eventReasonOf(s), eventNoteOf(s)))
 	}
 	return list
 }
 
-// conditionHistory returns the status.recent entries for the conditions whose change causes an event, worded like that
-// event.
-func (r *EtcdClusterReconciler) conditionHistory(
+// recentEntriesForConditions returns the status.recent entries for the conditions whose change causes an event, worded
+// like that event.
+func (r *EtcdClusterReconciler) recentEntriesForConditions(
 	before *v1alpha1.EtcdClusterStatus, conditions []metav1.Condition, waits []v1alpha1.Wait, now time.Time,
 ) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	for _, is := range conditions {
-		if transitionEventType(meta.FindStatusCondition(before.Conditions, is.Type), is) != "" {
-			list = append(list, happening(now, is.Reason, r.transitionNote(is, waits)))
+		if conditionEventType(meta.FindStatusCondition(before.Conditions, is.Type), is) != "" {
+			list = append(list, newRecentEntry(now, is.Reason, r.conditionEventNote(is, waits)))
 		}
 	}
 	return list
 }
 
-func happening(at time.Time, reason, message string) v1alpha1.Happening {
+func newRecentEntry(at time.Time, reason, message string) v1alpha1.Happening {
 	return v1alpha1.Happening{Time: new(metav1.NewTime(at)), Reason: reason, Message: message}
 }

@@ -39,12 +39,12 @@ func TestRecent_DeduplicatesMessages(t *testing.T) {
 	at := time.Date(2026, 12, 21, 3, 0, 0, 0, time.UTC)
 	var past []v1alpha1.Happening
 	for i := range 30 {
-		past = prependRecent([]v1alpha1.Happening{happening(at.Add(time.Duration(i)*time.Minute), "Step", fmt.Sprint(i))}, past)
+		past = prependRecent([]v1alpha1.Happening{newRecentEntry(at.Add(time.Duration(i)*time.Minute), "Step", fmt.Sprint(i))}, past)
 	}
 	if len(past) != maxRecent || past[0].Message != "29" {
 		t.Fatalf("%d entries, the first is %v; want %d, the newest first", len(past), past[0], maxRecent)
 	}
-	again := happening(at.Add(time.Hour), "Step", "25")
+	again := newRecentEntry(at.Add(time.Hour), "Step", "25")
 	past = prependRecent([]v1alpha1.Happening{again}, past)
 	var messages []string
 	for _, h := range past[:6] {

@@ -24,9 +24,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// reportInTime calls report, with extra time if the reconcile has timed out, because users need to know what took so
-// long.
-func (r *EtcdClusterReconciler) reportInTime(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
+// reportEvenAfterTimeout calls report, with extra time if the reconcile has timed out, because users need to know what
+// took so long.
+func (r *EtcdClusterReconciler) reportEvenAfterTimeout(
+	ctx context.Context, c *state.Cluster, d plan.Decision, o actOutcome,
+) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		late, cancel := context.WithTimeout(context.WithoutCancel(ctx), reportTimeout)
 		defer cancel()
@@ -41,19 +43,19 @@ func (r *EtcdClusterReconciler) reportInTime(ctx context.Context, c *state.Clust
 const statusLag = time.Second
 
 // report emits events, and writes the status if it changed and is not about to change again.
-func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
+func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o actOutcome) error {
 	obj := c.Object.DeepCopy()
 	before := obj.Status.DeepCopy()
 	report := status.Of(c, d, slices.Concat(o.problems, r.externalProblems(ctx, c)))
 	obj.Status = report.Status
 	if !c.Etcd.CutShort {
-		r.Metrics.observe(c, report)
+		r.Metrics.setClusterMetrics(c, report)
 	}
-	r.linkManual(&obj.Status, report.Problems)
+	r.addManualLinks(&obj.Status, report.Problems)
 	now := r.Observer.Now()
-	warnings := outsideChanges(c, d, o, now)
-	unreported := &r.memoryOf(obj).unreported
-	unreported.add(append(stepsDone(d, o, now), warnings...), now)
+	warnings := externalChangeWarnings(c, d, o, now)
+	unreportedSteps := &r.memoryOf(obj).unreportedSteps
+	unreportedSteps.add(append(recentEntriesForSteps(d, o, now), warnings...), now)
 	if c.NamespaceDeleting {
 		return r.writeStatus(ctx, before, obj) // no event can be created any more
 	}
@@ -62,23 +64,23 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	}
 	if o.done {
 		log.FromContext(ctx).Info("Done", "step", d.Step.String(), "reason", d.Reason, "rule", d.Rule)
-		r.Events.Eventf(obj, relatedTo(obj, d.Step), corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s",
+		r.Events.Eventf(obj, eventRelatedObject(obj, d.Step), corev1.EventTypeNormal, d.Activity, eventActionOf(d.Step), "%s",
 			status.DescribeCompletedStep(d))
 	}
 	for _, s := range o.news {
 		log.FromContext(ctx).Info("Done", "step", s.String())
-		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, reasonOf(s), actionOf(s), "%s", newsNote(s))
+		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, eventReasonOf(s), eventActionOf(s), "%s", eventNoteOf(s))
 	}
 	// Invariant: Ready for a generation rests on an observation from after the writes that it has caused.
 	premature := o.early && meta.IsStatusConditionTrue(obj.Status.Conditions, v1alpha1.ConditionReady)
-	if c.Etcd.CutShort || premature || (o.done && len(o.problems) == 0 && now.Sub(unreported.since) < statusLag) {
+	if c.Etcd.CutShort || premature || (o.done && len(o.problems) == 0 && now.Sub(unreportedSteps.since) < statusLag) {
 		return nil
 	}
 	if err := r.writeStatus(ctx, before, obj); err != nil {
 		return err
 	}
 	for _, cond := range obj.Status.Conditions {
-		r.reportTransition(ctx, obj, meta.FindStatusCondition(before.Conditions, cond.Type), cond)
+		r.emitConditionEvent(ctx, obj, meta.FindStatusCondition(before.Conditions, cond.Type), cond)
 	}
 	r.reportReplacedCertificate(obj, before.TLS)
 	return nil
@@ -96,13 +98,13 @@ func (r *EtcdClusterReconciler) reportReplacedCertificate(obj *v1alpha1.EtcdClus
 // externalProblems returns the problems that objects and policies of others cause, such as a second PodDisruptionBudget
 // or a rejected annotation. They appear in the status, but the plan does not act on them.
 func (r *EtcdClusterReconciler) externalProblems(ctx context.Context, c *state.Cluster) reasons.Problems {
-	found := slices.Concat(otherBudgets(ctx, r.Client, c), r.Executor.Reconciler(c).Notices(),
+	found := slices.Concat(reportOverlappingPDB(ctx, r.Client, c), r.Executor.Reconciler(c).Notices(),
 		r.Executor.RefusedAnnotations(c))
 	if why := r.Executor.WhyNoPeerAddresses(c); why != "" {
 		found = append(found, reasons.NoPeerAddresses.With(why))
 	}
 	if r.Observer.Nodes { // an operator that is restricted to namespaces reads no cluster-scoped objects
-		found = append(found, r.protection.problems(ctx, r.Observer.Live, c)...)
+		found = append(found, r.deletionPolicyCheck.problems(ctx, r.Observer.Live, c)...)
 	}
 	return found
 }
@@ -114,8 +116,8 @@ const (
 	maxMemberMessage = 1024
 )
 
-// linkManual replaces the names of manual pages in messages by URLs, and adds the runbook of each condition.
-func (r *EtcdClusterReconciler) linkManual(s *v1alpha1.EtcdClusterStatus, problems reasons.Problems) {
+// addManualLinks replaces the names of manual pages in messages by URLs, and adds the runbook of each condition.
+func (r *EtcdClusterReconciler) addManualLinks(s *v1alpha1.EtcdClusterStatus, problems reasons.Problems) {
 	if r.Manual == "" {
 		return
 	}
@@ -147,18 +149,19 @@ func (r *EtcdClusterReconciler) writeStatus(
 		return nil
 	}
 	mem, now := r.memoryOf(obj), r.Observer.Now()
-	past := prependRecent(r.conditionHistory(before, obj.Status.Conditions, obj.Status.Waits, now), before.Recent)
-	obj.Status.Recent = prependRecent(mem.unreported.list, past)
+	past := prependRecent(
+		r.recentEntriesForConditions(before, obj.Status.Conditions, obj.Status.Waits, now), before.Recent)
+	obj.Status.Recent = prependRecent(mem.unreportedSteps.list, past)
 	if err := r.Client.Status().Update(ctx, obj); err != nil {
 		return fmt.Errorf("write the status: %w", err)
 	}
-	mem.unreported, mem.written = unreported{}, written{obj.DeepCopy(), r.Observer.Now()}
+	mem.unreportedSteps, mem.written = unreportedSteps{}, lastStatusWrite{obj.DeepCopy(), r.Observer.Now()}
 	return nil
 }
 
-// newsworthy reports whether a completed ensure (a routine update that runs before the step) deserves an event. Issuing
-// the first certificates of a cluster does not.
-func newsworthy(c *state.Cluster, s steps.Step) bool {
+// ensureDeservesEvent reports whether a completed ensure (a routine update that runs before the step) deserves an
+// event. Issuing the first certificates of a cluster does not.
+func ensureDeservesEvent(c *state.Cluster, s steps.Step) bool {
 	switch s := s.(type) {
 	case steps.ResizeVolumes:
 		return true
@@ -171,7 +174,7 @@ func newsworthy(c *state.Cluster, s steps.Step) bool {
 	}
 }
 
-func reasonOf(s steps.Step) string {
+func eventReasonOf(s steps.Step) string {
 	switch s.(type) {
 	case steps.SetAuthority:
 		return v1alpha1.ReasonRotatingCA
@@ -182,24 +185,24 @@ func reasonOf(s steps.Step) string {
 	}
 }
 
-func newsNote(s steps.Step) string { return state.Truncate(steps.Done(s), status.MaxNote) }
+func eventNoteOf(s steps.Step) string { return state.Truncate(steps.Done(s), status.MaxNote) }
 
-// reportTransition emits an event if a condition changed in a way that deserves one.
-func (r *EtcdClusterReconciler) reportTransition(
+// emitConditionEvent emits an event if a condition changed in a way that deserves one.
+func (r *EtcdClusterReconciler) emitConditionEvent(
 	ctx context.Context, obj *v1alpha1.EtcdCluster, was *metav1.Condition, is metav1.Condition,
 ) {
-	kind := transitionEventType(was, is)
+	kind := conditionEventType(was, is)
 	if kind == "" {
 		return
 	}
 	log.FromContext(ctx).Info("Condition changed", "condition", is.Type, "status", is.Status, "reason", is.Reason,
 		"message", is.Message)
-	r.Events.Eventf(obj, nil, kind, is.Reason, "Observe"+is.Type, "%s", r.transitionNote(is, obj.Status.Waits))
+	r.Events.Eventf(obj, nil, kind, is.Reason, "Observe"+is.Type, "%s", r.conditionEventNote(is, obj.Status.Waits))
 }
 
-// transitionEventType returns the event type for a condition that changed its status or reason; empty for no event.
+// conditionEventType returns the event type for a condition that changed its status or reason; empty for no event.
 // Progressing gets none: steps have their own events, and ActionRequired reports when an administrator must act.
-func transitionEventType(was *metav1.Condition, is metav1.Condition) string {
+func conditionEventType(was *metav1.Condition, is metav1.Condition) string {
 	if was != nil && was.Status == is.Status && was.Reason == is.Reason {
 		return ""
 	}
@@ -224,8 +227,8 @@ func transitionEventType(was *metav1.Condition, is metav1.Condition) string {
 	return corev1.EventTypeNormal
 }
 
-// transitionNote is the text of a condition's event. For ActionRequired, it has as much of the cause as fits.
-func (r *EtcdClusterReconciler) transitionNote(is metav1.Condition, waits []v1alpha1.Wait) string {
+// conditionEventNote is the text of a condition's event. For ActionRequired, it has as much of the cause as fits.
+func (r *EtcdClusterReconciler) conditionEventNote(is metav1.Condition, waits []v1alpha1.Wait) string {
 	if is.Type == v1alpha1.ConditionActionRequired && len(waits) > 0 {
 		link := len(r.Manual.Explain(is.Reason, "", ".", status.MaxNote))
 		is.Message = r.Manual.Explain(is.Reason, "", reasons.Summary(waits, status.MaxNote-link-len("...")), maxExplained)
@@ -233,9 +236,9 @@ func (r *EtcdClusterReconciler) transitionNote(is metav1.Condition, waits []v1al
 	return fmt.Sprintf("%s is %s: %s", is.Type, is.Status, r.Manual.Shorten(is.Message, status.MaxNote))
 }
 
-// actionOf returns the action of an event: the step's name, plus its object if several such steps can come at once.
-// Kubernetes merges events that differ only in their note (client-go tools/events, getKey).
-func actionOf(s steps.Step) string {
+// eventActionOf returns the action of an event: the step's name, plus its object if several such steps can come at
+// once. Kubernetes merges events that differ only in their note (client-go tools/events, getKey).
+func eventActionOf(s steps.Step) string {
 	switch named := s.(type) {
 	case steps.PublishCertificate:
 		return stepName(s) + "/" + string(named.Name)
@@ -246,8 +249,9 @@ func actionOf(s steps.Step) string {
 	}
 }
 
-// relatedTo returns the Pod of a removed member. Without it, two removals in quick succession would be one event.
-func relatedTo(obj *v1alpha1.EtcdCluster, s steps.Step) runtime.Object {
+// eventRelatedObject returns the Pod of a removed member. Without it, two removals in quick succession would be one
+// event.
+func eventRelatedObject(obj *v1alpha1.EtcdCluster, s steps.Step) runtime.Object {
 	if removal, is := s.(steps.RemoveMember); is {
 		return &corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: obj.Namespace, Name: removal.Name}
 	}

@@ -15,15 +15,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// outsideChanges returns warnings about changes by someone else, a damaged CA Secret or a removed member, that the
-// operator has just started to repair. The repair may be over before a condition shows it, but an administrator still
-// needs to find out who caused it.
-func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
+// externalChangeWarnings returns warnings about changes by someone else, a damaged CA Secret or a removed member, that
+// the operator has just started to repair. The repair may be over before a condition shows it, but an administrator
+// still needs to find out who caused it.
+func externalChangeWarnings(c *state.Cluster, d plan.Decision, o actOutcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	for _, s := range o.news {
 		if s, is := s.(steps.SetAuthority); is &&
 			(s.Change == steps.RestoreCA || s.Change == steps.SupplantCA) {
-			list = append(list, happening(now, v1alpha1.ReasonCertificateProblem, "Secret "+
+			list = append(list, newRecentEntry(now, v1alpha1.ReasonCertificateProblem, "Secret "+
 				certs.CAName(c.Object.Name, s.Side)+" was deleted, damaged or overwritten. The operator is "+
 				"recreating it, which may rotate the CA; find out what changed the Secret"))
 		}
@@ -31,15 +31,16 @@ func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time)
 	if !o.done {
 		return list
 	}
-	for _, name := range removedByOthers(c, d.Step) {
-		list = append(list, happening(now, reasons.MemberRemoved.Reason, name+" was removed from etcd, but not by the "+
+	for _, name := range membersRemovedByOthers(c, d.Step) {
+		list = append(list, newRecentEntry(now, reasons.MemberRemoved.Reason, name+" was removed from etcd, but not by the "+
 			"operator. The operator adds a new member if spec.replicas calls for one; find out who ran etcdctl member remove"))
 	}
 	return list
 }
 
-// removedByOthers names the members that the step cleans up after, although the operator never recorded their removal.
-func removedByOthers(c *state.Cluster, step steps.Step) []string {
+// membersRemovedByOthers names the members that the step cleans up after, although the operator never recorded their
+// removal.
+func membersRemovedByOthers(c *state.Cluster, step steps.Step) []string {
 	if c.Latch == nil || c.ActiveReseed() != nil {
 		return nil
 	}
@@ -61,8 +62,8 @@ func removedByOthers(c *state.Cluster, step steps.Step) []string {
 	return names
 }
 
-// reportReverted emits an event for a change to a supporting object that was reverted, so that a conflict with another
-// tool can be seen.
-func (r *EtcdClusterReconciler) reportReverted(obj *v1alpha1.EtcdCluster, message string) {
+// reportRevertedChange emits an event for a change to a supporting object that was reverted, so that a conflict with
+// another tool can be seen.
+func (r *EtcdClusterReconciler) reportRevertedChange(obj *v1alpha1.EtcdCluster, message string) {
 	r.Events.Eventf(obj, nil, corev1.EventTypeWarning, "ChangeReverted", "Revert", "%s", message)
 }

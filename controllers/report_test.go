@@ -29,7 +29,7 @@ func TestEvents_OfOneReconcileHaveDistinctKeys(t *testing.T) {
 		v1alpha1.ConditionAvailable: "False", v1alpha1.ConditionDegraded: "False", v1alpha1.ConditionActionRequired: "True",
 	} {
 		was := &metav1.Condition{Type: condition, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonBootstrapping}
-		r.reportTransition(t.Context(), c.Object, was, metav1.Condition{
+		r.emitConditionEvent(t.Context(), c.Object, was, metav1.Condition{
 			Type: condition, Status: is, Reason: v1alpha1.ReasonActionFailed,
 		})
 	}
@@ -41,7 +41,7 @@ func TestEvents_OfOneReconcileHaveDistinctKeys(t *testing.T) {
 		list = append(list, steps.SetAuthority{Side: side, Change: steps.BeginRotation})
 	}
 	for _, s := range list {
-		keys.Eventf(c.Object, nil, "Normal", reasonOf(s), actionOf(s), "")
+		keys.Eventf(c.Object, nil, "Normal", eventReasonOf(s), eventActionOf(s), "")
 	}
 	if want := 3 + len(list); len(keys) != want {
 		t.Errorf("%d different events, want %d:\n%v", len(keys), want, keys)

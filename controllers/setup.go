@@ -97,11 +97,11 @@ type Options struct {
 // given. For nodes, it keeps only the fields that the Observer reads.
 func CacheOptions(namespaces []string) cache.Options {
 	own := cache.ByObject{
-		Label:     ownObjects(),
+		Label:     clusterObjectsSelector(),
 		Transform: cache.TransformStripManagedFields(),
 	}
-	kept := cache.ByObject{Label: ownObjects(), Transform: owned.TrimManagedFields}
-	ofArchives := cache.ByObject{Label: hasLabelSelector(jobs.LabelArchive), Transform: kept.Transform}
+	kept := cache.ByObject{Label: clusterObjectsSelector(), Transform: owned.TrimManagedFields}
+	ofArchives := cache.ByObject{Label: labelExistsSelector(jobs.LabelArchive), Transform: kept.Transform}
 	// Kubernetes copies the cluster's label to the slices of all its Services, so that would select thousands.
 	ownSlices := cache.ByObject{
 		Label: labels.Set{discoveryv1.LabelManagedBy: network.SliceManager}.AsSelector(), Transform: kept.Transform,
@@ -117,11 +117,11 @@ func CacheOptions(namespaces []string) cache.Options {
 	return wiring.InNamespaces(opts, namespaces)
 }
 
-// ownObjects selects the objects that belong to any EtcdCluster. It uses the same label as the lists of a cluster's
-// objects, so that the cache and the API server agree.
-func ownObjects() labels.Selector { return hasLabelSelector(metadata.LabelCluster) }
+// clusterObjectsSelector selects the objects that belong to any EtcdCluster. It uses the same label as the lists of a
+// cluster's objects, so that the cache and the API server agree.
+func clusterObjectsSelector() labels.Selector { return labelExistsSelector(metadata.LabelCluster) }
 
-func hasLabelSelector(label string) labels.Selector {
+func labelExistsSelector(label string) labels.Selector {
 	exists, err := labels.NewRequirement(label, selection.Exists, nil)
 	if err != nil {
 		panic(err) // the label's name is a constant
@@ -135,7 +135,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		return err
 	}
 	live := clusterReader{mgr.GetAPIReader()}
-	cached := clusterClient{Client: ownerClient{mgr.GetClient()}, cache: clusterReader{mgr.GetCache()}}
+	cached := clusterClient{Client: ownerRefFallbackClient{mgr.GetClient()}, cache: clusterReader{mgr.GetCache()}}
 	r := NewEtcdClusterReconciler(Environment{
 		Client: cached, Live: live, Events: mgr.GetEventRecorder("quorate"), Metrics: NewMetrics(metrics.Registry),
 		Etcd: pool, Prober: observe.NewProber(pool), Sources: etcdsource.NewClient(pool.Wake), Credentials: credentials,
@@ -145,7 +145,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	if crd.Installed(mgr, "EtcdArchive") {
 		r.Observer.Archives = cached
 	}
-	registerBuild(metrics.Registry, opts.Version)
+	registerBuildInfo(metrics.Registry, opts.Version)
 	if err := watchClusters(mgr, r, pool, opts); err != nil {
 		return err
 	}
@@ -153,28 +153,29 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		return fmt.Errorf("set up the retries of mounts: %w", err)
 	}
 	if crd.Installed(mgr, "EtcdUser") {
-		if err := setUpUsers(mgr, r, pool, opts); err != nil {
+		if err := setUpUserControllers(mgr, r, pool, opts); err != nil {
 			return err
 		}
 	}
-	return setUpArchives(mgr, cached, live, opts)
+	return setUpArchiveControllers(mgr, cached, live, opts)
 }
 
 // watchClusters sets up the watches for everything that a cluster depends on.
 func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
-	changes := connectionChanges{pool: pool, out: make(chan event.GenericEvent)}
+	changes := etcdConnectionWatcher{pool: pool, out: make(chan event.GenericEvent)}
 	if err := mgr.Add(changes); err != nil {
 		return fmt.Errorf("watch the connections to etcd: %w", err)
 	}
 	byLabel := handler.EnqueueRequestsFromMapFunc(clusterOfLabel)
 	options := wiring.Options()
 	options.MaxConcurrentReconciles, options.ReconciliationTimeout = opts.Workers, reconcileTimeout
-	options.LogConstructor = logFor(mgr)
+	options.LogConstructor = newLogConstructor(mgr)
 	b := ctrl.NewControllerManagedBy(mgr).
-		For(storedCluster(), builder.WithPredicates(specOrRequestChanged())).
+		For(newUnstructuredCluster(), builder.WithPredicates(specOrActionAnnotationChanged())).
 		WithOptions(options).
 		WatchesRawSource(source.Channel(changes.out, &handler.EnqueueRequestForObject{}))
-	b = b.Watches(&corev1.Pod{}, podEvents(), builder.WithPredicates(notifyObserver(r.Observer), skipLastPodUpdate())).
+	b = b.Watches(&corev1.Pod{}, podEventHandler(),
+		builder.WithPredicates(notifyObserver(r.Observer), skipLastPodUpdate())).
 		Watches(&policyv1.PodDisruptionBudget{}, byLabel, builder.WithPredicates(pdbChanged())).
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel, builder.WithPredicates(pvcChanged()))
 	for _, obj := range []client.Object{
@@ -195,8 +196,8 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 	return nil
 }
 
-// setUpUsers registers the controllers for etcd's users and their Secrets.
-func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
+// setUpUserControllers registers the controllers for etcd's users and their Secrets.
+func setUpUserControllers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
 	cached, live, credentials := clusters.Client, clusters.Observer.Live, clusters.Observer.Credentials
 	ledger := &access.Ledger{}
 	clusters.Observer.Authentication = ledger.Authentication
@@ -208,18 +209,18 @@ func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Po
 		ImageRepository: opts.ImageRepository, Metrics: etcduser.NewMetrics(metrics.Registry),
 		APITime: opts.APITime, Events: clusters.Events,
 	}
-	if err := etcduser.SetupWithManager(mgr, secrets, storedCluster()); err != nil {
+	if err := etcduser.SetupWithManager(mgr, secrets, newUnstructuredCluster()); err != nil {
 		return err
 	}
 	return access.SetupWithManager(mgr, &access.Reconciler{
 		Client: cached, Live: live, Ledger: ledger, Namespaces: opts.Namespaces,
 		Dial:        func(t etcd.Target) (access.Etcd, error) { return etcd.DialUsers(t, credentials.Config(t.Cluster)) },
 		WakeCluster: pool.Wake, WakeUser: secrets.Wake,
-	}, storedCluster())
+	}, newUnstructuredCluster())
 }
 
-// setUpArchives registers the controllers for archives and backups.
-func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, opts Options) error {
+// setUpArchiveControllers registers the controllers for archives and backups.
+func setUpArchiveControllers(mgr ctrl.Manager, cached client.Client, live client.Reader, opts Options) error {
 	idle, err := wiring.AddCache(mgr, archiveCacheOptions(), opts.Namespaces)
 	if err != nil {
 		return err
@@ -228,7 +229,7 @@ func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, o
 		Client: cached, Live: live, Image: opts.OperatorImage, EtcdRepository: opts.ImageRepository,
 		PlatformIDs: opts.PlatformIDs, Metrics: etcdarchive.NewMetrics(metrics.Registry), Now: time.Now,
 		Manual: opts.Manual, DefaultVersion: opts.DefaultVersion, Cache: idle,
-	}, storedCluster()); err != nil {
+	}, newUnstructuredCluster()); err != nil {
 		return err
 	}
 	return etcdbackup.SetupWithManager(mgr, &etcdbackup.Reconciler{
@@ -238,8 +239,8 @@ func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, o
 	})
 }
 
-// specOrRequestChanged keeps only updates that change the spec, or an annotation that requests an action.
-func specOrRequestChanged() predicate.Predicate {
+// specOrActionAnnotationChanged keeps only updates that change the spec, or an annotation that requests an action.
+func specOrActionAnnotationChanged() predicate.Predicate {
 	requested := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.GetAnnotations(), e.ObjectNew.GetAnnotations()
 		for _, name := range []string{
@@ -255,8 +256,8 @@ func specOrRequestChanged() predicate.Predicate {
 	return predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, requested)
 }
 
-// logFor adds the cluster's name to every log line, once.
-func logFor(mgr ctrl.Manager) func(*reconcile.Request) logr.Logger {
+// newLogConstructor adds the cluster's name to every log line, once.
+func newLogConstructor(mgr ctrl.Manager) func(*reconcile.Request) logr.Logger {
 	return func(req *reconcile.Request) logr.Logger {
 		if req == nil {
 			return mgr.GetLogger()
@@ -275,14 +276,14 @@ func clusterOfLabel(_ context.Context, obj client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: obj.GetNamespace(), Name: name}}}
 }
 
-// connectionChanges turns lost and new connections to members into reconciles.
-type connectionChanges struct {
+// etcdConnectionWatcher turns lost and new connections to members into reconciles.
+type etcdConnectionWatcher struct {
 	pool *etcd.Pool
 	out  chan event.GenericEvent
 }
 
 // Start runs until the manager stops. Only the leader runs it, because other replicas hold no connections.
-func (w connectionChanges) Start(ctx context.Context) error {
+func (w etcdConnectionWatcher) Start(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():

@@ -21,14 +21,14 @@ import (
 // EtcdClusters are cached unstructured, and decoded one by one. In a typed cache, a single object that cannot be
 // decoded would break the list, and with it every other cluster.
 
-// storedCluster returns an empty unstructured EtcdCluster.
-func storedCluster() *unstructured.Unstructured {
+// newUnstructuredCluster returns an empty unstructured EtcdCluster.
+func newUnstructuredCluster() *unstructured.Unstructured {
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("EtcdCluster"))
 	return u
 }
 
-// clusterReader decodes EtcdClusters itself. If it cannot decode a cluster, it returns an unreadableError.
+// clusterReader decodes EtcdClusters itself. If it cannot decode a cluster, it returns an unreadableSpecError.
 type clusterReader struct{ client.Reader }
 
 func (r clusterReader) Get(
@@ -38,7 +38,7 @@ func (r clusterReader) Get(
 	if !is {
 		return r.Reader.Get(ctx, key, obj, opts...)
 	}
-	stored := storedCluster()
+	stored := newUnstructuredCluster()
 	if err := r.Reader.Get(ctx, key, stored, opts...); err != nil {
 		return err
 	}
@@ -60,32 +60,32 @@ func (c clusterClient) Get(
 	return c.Client.Get(ctx, key, obj, opts...)
 }
 
-// unreadableError reports an EtcdCluster whose spec cannot be decoded.
-type unreadableError struct {
+// unreadableSpecError reports an EtcdCluster whose spec cannot be decoded.
+type unreadableSpecError struct {
 	stored *unstructured.Unstructured
 	err    error
 }
 
-func (e *unreadableError) Error() string { return "the spec cannot be read: " + e.err.Error() }
+func (e *unreadableSpecError) Error() string { return "the spec cannot be read: " + e.err.Error() }
 
-func (e *unreadableError) Unwrap() error { return e.err }
+func (e *unreadableSpecError) Unwrap() error { return e.err }
 
 // decodeCluster decodes an EtcdCluster. It tolerates a status that cannot be decoded, because the next write replaces
 // it.
 func decodeCluster(stored *unstructured.Unstructured, c *v1alpha1.EtcdCluster) error {
-	if err := checkAmounts(stored); err != nil {
-		return &unreadableError{stored: stored, err: err}
+	if err := checkResourceQuantities(stored); err != nil {
+		return &unreadableSpecError{stored: stored, err: err}
 	}
 	err := decodeInto(stored.Object, c)
 	if err == nil {
 		return nil
 	}
 	content := maps.Clone(stored.Object)
-	content["status"] = lastingStatus(stored)
+	content["status"] = persistentStatusFields(stored)
 	if decodeInto(content, c) == nil {
 		return nil
 	}
-	return &unreadableError{stored: stored, err: err}
+	return &unreadableSpecError{stored: stored, err: err}
 }
 
 func decodeInto(content map[string]any, c *v1alpha1.EtcdCluster) error {
@@ -97,8 +97,8 @@ func decodeInto(content map[string]any, c *v1alpha1.EtcdCluster) error {
 	return quantity.Unmarshal(b, c)
 }
 
-// lastingStatus returns the part of a status that is not recomputed from each observation.
-func lastingStatus(stored *unstructured.Unstructured) map[string]any {
+// persistentStatusFields returns the part of a status that is not recomputed from each observation.
+func persistentStatusFields(stored *unstructured.Unstructured) map[string]any {
 	status, _, _ := unstructured.NestedMap(stored.Object, "status")
 	maps.DeleteFunc(status, func(field string, _ any) bool {
 		return !slices.Contains([]string{"clusterID", "endpoints", "version"}, field)
@@ -109,9 +109,9 @@ func lastingStatus(stored *unstructured.Unstructured) map[string]any {
 // hugeExponent matches quantities that take minutes and gigabytes of memory to parse.
 var hugeExponent = regexp.MustCompile(`[eE][+-]?[0-9]{3,}$`)
 
-// checkAmounts reports a resource quantity that cannot be parsed. The API server rejects such values now, but older
-// objects may contain them.
-func checkAmounts(stored *unstructured.Unstructured) error {
+// checkResourceQuantities reports a resource quantity that cannot be parsed. The API server rejects such values now,
+// but older objects may contain them.
+func checkResourceQuantities(stored *unstructured.Unstructured) error {
 	for _, list := range []string{"requests", "limits"} {
 		path := []string{"spec", "podTemplate", "spec", "resources", list}
 		amounts, _, _ := unstructured.NestedMap(stored.Object, path...)

@@ -15,7 +15,7 @@ import (
 
 func stored(t *testing.T, text string) *unstructured.Unstructured {
 	t.Helper()
-	u := storedCluster()
+	u := newUnstructuredCluster()
 	if err := yaml.Unmarshal([]byte(text), &u.Object); err != nil {
 		t.Fatal(err)
 	}
@@ -72,9 +72,9 @@ func TestDecodeCluster(t *testing.T) {
 				}
 				return
 			}
-			var unreadable *unreadableError
+			var unreadable *unreadableSpecError
 			if !errors.As(err, &unreadable) || !strings.Contains(err.Error(), tc.wrong) {
-				t.Errorf("the error is %v, want an unreadableError with %q", err, tc.wrong)
+				t.Errorf("the error is %v, want an unreadableSpecError with %q", err, tc.wrong)
 			}
 		})
 	}
@@ -84,12 +84,12 @@ func TestDecodeCluster(t *testing.T) {
 func TestUnreadableConditions(t *testing.T) {
 	u := stored(t, `{metadata: {name: demo, namespace: shop, generation: 7}, spec: {replicas: 3000000000}, status: {conditions: [`+
 		`{type: Ready, status: "True", reason: AsSpecified, message: ""}, {type: CertificatesValid, status: "True", reason: CertificatesValid, message: ""}]}}`)
-	obj, err := withoutSpec(u)
+	obj, err := decodeWithoutSpec(u)
 	if err != nil {
 		t.Fatal(err)
 	}
 	got := map[string]string{}
-	for _, cond := range unreadableConditions(obj, &unreadableError{stored: u, err: errors.New("odd")}) {
+	for _, cond := range unreadableSpecConditions(obj, &unreadableSpecError{stored: u, err: errors.New("odd")}) {
 		got[cond.Type] = string(cond.Status)
 		if cond.Type == v1alpha1.ConditionReady && !strings.HasSuffix(cond.Message, "kubectl --namespace shop edit etcdclusters.quorate.dev demo") {
 			t.Errorf("the message does not end with what to do: %s", cond.Message)

@@ -21,26 +21,26 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// skipUnreadable handles a cluster whose spec cannot be decoded: it reports the error in the status, and changes
-// nothing else. It drops the in-memory state, as an operator restart would, because that state would be stale by the
-// time the spec is corrected.
-func (r *EtcdClusterReconciler) skipUnreadable(
-	ctx context.Context, req ctrl.Request, unreadable *unreadableError,
+// skipClusterWithUnreadableSpec handles a cluster whose spec cannot be decoded: it reports the error in the status, and
+// changes nothing else. It drops the in-memory state, as an operator restart would, because that state would be stale
+// by the time the spec is corrected.
+func (r *EtcdClusterReconciler) skipClusterWithUnreadableSpec(
+	ctx context.Context, req ctrl.Request, unreadable *unreadableSpecError,
 ) (ctrl.Result, error) {
 	log.FromContext(ctx).Info("Skipping the cluster until its spec is corrected", "cause", unreadable.err.Error())
-	err := r.reportUnreadable(ctx, unreadable)
+	err := r.reportUnreadableSpec(ctx, unreadable)
 	if apierrors.IsConflict(err) {
 		return ctrl.Result{RequeueAfter: r.Conflicts.When(req)}, nil
 	}
 	err = errors.Join(client.IgnoreNotFound(err), r.forget(ctx, req))
-	r.Metrics.markUnreadable(req.NamespacedName)
+	r.Metrics.markSpecUnreadable(req.NamespacedName)
 	return ctrl.Result{}, err
 }
 
-// reportUnreadable writes the status if it changed. It uses the unstructured object, because a typed one cannot hold
-// the invalid spec.
-func (r *EtcdClusterReconciler) reportUnreadable(ctx context.Context, unreadable *unreadableError) error {
-	obj, err := withoutSpec(unreadable.stored)
+// reportUnreadableSpec writes the status if it changed. It uses the unstructured object, because a typed one cannot
+// hold the invalid spec.
+func (r *EtcdClusterReconciler) reportUnreadableSpec(ctx context.Context, unreadable *unreadableSpecError) error {
+	obj, err := decodeWithoutSpec(unreadable.stored)
 	if err != nil {
 		return err
 	}
@@ -48,17 +48,17 @@ func (r *EtcdClusterReconciler) reportUnreadable(ctx context.Context, unreadable
 	obj.Status.ObservedGeneration = new(obj.Generation)
 	problems := reasons.Problems{reasons.Wait(v1alpha1.ReasonInvalidSpec, unreadable.Error())}
 	obj.Status.Waits = reasons.Waits(r.Observer.Now(), problems, before.Waits)
-	for _, cond := range append(unreadableConditions(obj, unreadable), reasons.ActionRequired(obj.Status.Waits)) {
+	for _, cond := range append(unreadableSpecConditions(obj, unreadable), reasons.ActionRequired(obj.Status.Waits)) {
 		cond.Reason, cond.ObservedGeneration = v1alpha1.ReasonInvalidSpec, obj.Generation
 		meta.SetStatusCondition(&obj.Status.Conditions, cond)
 	}
-	r.linkManual(&obj.Status, problems)
+	r.addManualLinks(&obj.Status, problems)
 	if equality.Semantic.DeepEqual(before, &obj.Status) {
 		return nil
 	}
 	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionActionRequired)
 	is := *meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionActionRequired)
-	changes := r.conditionHistory(before, []metav1.Condition{is}, obj.Status.Waits, r.Observer.Now())
+	changes := r.recentEntriesForConditions(before, []metav1.Condition{is}, obj.Status.Waits, r.Observer.Now())
 	obj.Status.Recent = prependRecent(changes, before.Recent)
 	stored := unreadable.stored.DeepCopy()
 	if stored.Object["status"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(&obj.Status); err != nil {
@@ -67,13 +67,13 @@ func (r *EtcdClusterReconciler) reportUnreadable(ctx context.Context, unreadable
 	if err := r.Client.Status().Update(ctx, stored); err != nil {
 		return fmt.Errorf("write the status: %w", err)
 	}
-	r.reportTransition(ctx, obj, was, is)
+	r.emitConditionEvent(ctx, obj, was, is)
 	return nil
 }
 
-// withoutSpec decodes the EtcdCluster with an empty spec, for its metadata and status. The status may date from when
-// the spec was still valid.
-func withoutSpec(stored *unstructured.Unstructured) (*v1alpha1.EtcdCluster, error) {
+// decodeWithoutSpec decodes the EtcdCluster with an empty spec, for its metadata and status. The status may date from
+// when the spec was still valid.
+func decodeWithoutSpec(stored *unstructured.Unstructured) (*v1alpha1.EtcdCluster, error) {
 	rest := stored.DeepCopy()
 	rest.Object["spec"] = map[string]any{}
 	obj := &v1alpha1.EtcdCluster{}
@@ -83,8 +83,8 @@ func withoutSpec(stored *unstructured.Unstructured) (*v1alpha1.EtcdCluster, erro
 	return obj, nil
 }
 
-// unreadableConditions returns the conditions of a cluster whose members the operator does not check.
-func unreadableConditions(obj *v1alpha1.EtcdCluster, unreadable *unreadableError) []metav1.Condition {
+// unreadableSpecConditions returns the conditions of a cluster whose members the operator does not check.
+func unreadableSpecConditions(obj *v1alpha1.EtcdCluster, unreadable *unreadableSpecError) []metav1.Condition {
 	message := state.Truncate(fmt.Sprintf("%v. No data is lost and running members keep running, but no member is "+
 		"started, repaired or given a new certificate until you correct the spec: kubectl --namespace %s edit "+
 		"etcdclusters.quorate.dev %s", unreadable, obj.Namespace, obj.Name), status.MaxMessage)

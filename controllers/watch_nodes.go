@@ -49,8 +49,8 @@ func stripPV(obj any) (any, error) {
 // nodeIndex finds the Pods and PVCs of a node in the cache. When a zone fails, hundreds of nodes change at once.
 const nodeIndex = "node"
 
-// nodeNamed returns the node of a Pod, or the one on which the last Pod of a PVC ran.
-func nodeNamed(obj client.Object) []string {
+// nodeIndexValues returns the node of a Pod, or the one on which the last Pod of a PVC ran.
+func nodeIndexValues(obj client.Object) []string {
 	if pod, is := obj.(*corev1.Pod); is {
 		return []string{pod.Spec.NodeName}
 	}

@@ -14,9 +14,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
-// podEvents enqueues the cluster of a changed Pod: immediately, or within statusLag if the Pod is not running yet. The
-// progress of such a Pod only changes the status, and the CPUs are busy starting it.
-func podEvents() handler.EventHandler {
+// podEventHandler enqueues the cluster of a changed Pod: immediately, or within statusLag if the Pod is not running
+// yet. The progress of such a Pod only changes the status, and the CPUs are busy starting it.
+func podEventHandler() handler.EventHandler {
 	atOnce := handler.EnqueueRequestsFromMapFunc(clusterOfLabel)
 	return handler.Funcs{
 		CreateFunc: atOnce.Create,
@@ -51,7 +51,7 @@ func skipLastPodUpdate() predicate.Predicate {
 func notifyObserver(o *observe.Observer) predicate.Predicate {
 	return predicate.NewPredicateFuncs(func(obj client.Object) bool {
 		if pod, ok := obj.(*corev1.Pod); ok {
-			o.NotePod(pod)
+			o.RecordPodExit(pod)
 		}
 		return true
 	})

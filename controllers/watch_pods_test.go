@@ -59,7 +59,7 @@ func TestPodEvents_PendingPodDelaysReconcile(t *testing.T) {
 				Status: corev1.PodStatus{Phase: row.phase},
 			}
 			var got wakes
-			podEvents().Update(t.Context(), event.UpdateEvent{ObjectOld: &corev1.Pod{}, ObjectNew: pod}, &got)
+			podEventHandler().Update(t.Context(), event.UpdateEvent{ObjectOld: &corev1.Pod{}, ObjectNew: pod}, &got)
 			if !slices.Equal(got.now, row.want.now) || !slices.Equal(got.later, row.want.later) {
 				t.Errorf("enqueued %v at once and %v later, want %v and %v", got.now, got.later, row.want.now, row.want.later)
 			}

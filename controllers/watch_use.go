@@ -19,16 +19,16 @@ import (
 
 // pdbChanged filters out updates that change only the Pod counts of a PodDisruptionBudget.
 func pdbChanged() predicate.Predicate {
-	return changed(func(b *policyv1.PodDisruptionBudget) any {
+	return fieldsChangedPredicate(func(b *policyv1.PodDisruptionBudget) any {
 		kept := *b
 		kept.ResourceVersion, kept.Status = "", policyv1.PodDisruptionBudgetStatus{}
-		return []any{kept, observe.PDBObserved(b)}
+		return []any{kept, observe.IsPDBSettled(b)}
 	})
 }
 
 // pvcChanged filters out updates that change only whether a PVC is in use.
 func pvcChanged() predicate.Predicate {
-	return changed(func(pvc *corev1.PersistentVolumeClaim) any {
+	return fieldsChangedPredicate(func(pvc *corev1.PersistentVolumeClaim) any {
 		kept := *pvc
 		kept.ResourceVersion = ""
 		kept.Status.Conditions = slices.DeleteFunc(slices.Clone(pvc.Status.Conditions),
@@ -39,8 +39,8 @@ func pvcChanged() predicate.Predicate {
 	})
 }
 
-// changed filters out updates that leave the relevant fields unchanged.
-func changed[T client.Object](matters func(T) any) predicate.Predicate {
+// fieldsChangedPredicate filters out updates that leave the relevant fields unchanged.
+func fieldsChangedPredicate[T client.Object](matters func(T) any) predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok1 := e.ObjectOld.(T)
 		after, ok2 := e.ObjectNew.(T)

@@ -35,10 +35,10 @@ const (
 	next = 100 * time.Millisecond
 )
 
-// errChanged says that the cache was behind.
+// errChanged means that the reconcile decided from an outdated cache, and must be repeated.
 var errChanged = errors.New("the cluster has changed")
 
-// Etcd is a connection to a member; see etcd.Users.
+// Etcd is a connection to a member, for reading and changing etcd's users and roles; see etcd.Users.
 type Etcd interface {
 	Read(ctx context.Context, known *permissions.Store) (*permissions.Store, error)
 	Do(context.Context, permissions.Change) error
@@ -75,32 +75,33 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	e, again := r.Ledger.entry(o.cluster), time.Duration(0)
-	if o.managed() {
-		if o.whyCannotChange() != "" {
-			return r.hold(ctx, o, e), nil
+	e, again := r.Ledger.ledgerEntry(o.cluster), time.Duration(0)
+	if o.managesEtcdUsers() {
+		if o.whyCannotChangeUsers() != "" {
+			return r.reportHeldBackChanges(ctx, o, e), nil
 		}
 		again = poll
 	}
 	if len(o.record.Withdrawn) > 0 {
 		again = poll // until no member trusts their CAs
 	}
-	if !e.matches(o.cluster) { // changes that fail halfway match neither spec, so a revert must not count as applied
+	if !e.matchesAccessSpec(o.cluster) {
+		// Changes that fail halfway match neither spec, so a revert must not count as applied.
 		e.applied = nil
 		r.Ledger.entries.Keep(req.String(), e)
 	}
-	switch d, err := r.settle(ctx, &o); {
+	switch d, err := r.syncEtcdUsers(ctx, &o); {
 	case errors.Is(err, errChanged), apierrors.IsConflict(err), err == nil && d.more:
 		return ctrl.Result{RequeueAfter: next}, nil
 	case err != nil:
 		log.FromContext(ctx).Info("Cannot update the etcd users; retrying", "cause", err.Error())
 		e.held, e.Failure, again = "its status shows the error", state.StripVarying(err.Error()), retry
-		if !o.managed() {
-			e.grants = o.renewals(d)
+		if !o.managesEtcdUsers() {
+			e.grants = o.renewalOnlyGrants(d)
 		}
 	default:
-		e.Authentication, e.grants, e.held = authentication(o.cluster, d.enabled, d.problem), o.grants(d), ""
-		e.applied, again = accessSpec(o.cluster), o.untilExpiry(again)
+		e.Authentication, e.grants, e.held = authenticationState(o.cluster, d.enabled, d.problem), o.grants(d), ""
+		e.applied, again = accessSpec(o.cluster), o.capAtPasswordExpiry(again)
 		if !d.enabled && d.problem.Message != "" {
 			e.held = "its status shows why authentication is not enabled yet"
 		}
@@ -109,13 +110,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: again}, nil
 }
 
-// hold reports why etcd's users cannot be changed now. An event triggers the next reconcile when they can. A paused
-// cluster is Ready unless the pause holds a change back, so its users are read from etcd if the ledger does not show
-// that they match the spec.
-func (r *Reconciler) hold(ctx context.Context, o observation, e entry) (result ctrl.Result) {
-	e.held, e.Failure = o.whyCannotChange(), ""
-	if o.whyUnreachable() == "" && !e.matches(o.cluster) {
-		switch unchanged, err := r.needsNoChange(ctx, o); {
+// reportHeldBackChanges reports why etcd's users cannot be changed now. An event triggers the next reconcile when they
+// can. A paused cluster is Ready unless the pause holds a change back, so its users are read from etcd if the ledger
+// does not show that they match the spec.
+func (r *Reconciler) reportHeldBackChanges(ctx context.Context, o observation, e ledgerEntry) (result ctrl.Result) {
+	e.held, e.Failure = o.whyCannotChangeUsers(), ""
+	if o.whyEtcdUnreachable() == "" && !e.matchesAccessSpec(o.cluster) {
+		switch unchanged, err := r.etcdUsersMatchSpecs(ctx, o); {
 		case err != nil:
 			log.FromContext(ctx).Info("Cannot read the etcd users; retrying", "cause", err.Error())
 			result.RequeueAfter = retry
@@ -127,32 +128,33 @@ func (r *Reconciler) hold(ctx context.Context, o observation, e entry) (result c
 	return result
 }
 
-// needsNoChange reports whether etcd's users are as the specs ask. It only reads.
-func (r *Reconciler) needsNoChange(ctx context.Context, o observation) (bool, error) {
-	member, err := r.readEtcd(ctx, &o)
+// etcdUsersMatchSpecs reports whether etcd's users are as the specs ask. It only reads.
+func (r *Reconciler) etcdUsersMatchSpecs(ctx context.Context, o observation) (bool, error) {
+	member, err := r.readEtcdUsers(ctx, &o)
 	if err != nil {
 		return false, err
 	}
 	member.Close()
-	return len(decide(o).changes) == 0, nil
+	return len(decideUserChanges(o).changes) == 0, nil
 }
 
-// settle reads etcd's users, decides what to change, and writes the Secret NAME-root-user and then the changes to etcd.
-func (r *Reconciler) settle(ctx context.Context, o *observation) (decision, error) {
-	if !o.managed() {
-		d := decide(*o)
-		return d, r.writeRecord(ctx, *o, d.record)
+// syncEtcdUsers reads etcd's users, decides what to change, and writes the Secret NAME-root-user and then the changes
+// to etcd.
+func (r *Reconciler) syncEtcdUsers(ctx context.Context, o *observation) (decision, error) {
+	if !o.managesEtcdUsers() {
+		d := decideUserChanges(*o)
+		return d, r.writeRootUserSecret(ctx, *o, d.record)
 	}
-	member, err := r.readEtcd(ctx, o)
+	member, err := r.readEtcdUsers(ctx, o)
 	if err != nil {
 		return decision{}, err
 	}
 	defer member.Close()
-	d := decide(*o)
-	if err := r.confirm(ctx, *o, d); err != nil {
+	d := decideUserChanges(*o)
+	if err := r.confirmDisablingAuthentication(ctx, *o, d); err != nil {
 		return d, err
 	}
-	if err := r.writeRecord(ctx, *o, d.record); err != nil {
+	if err := r.writeRootUserSecret(ctx, *o, d.record); err != nil {
 		return d, err
 	}
 	for _, change := range d.changes {
@@ -166,8 +168,9 @@ func (r *Reconciler) settle(ctx context.Context, o *observation) (decision, erro
 	return d, nil
 }
 
-// confirm decides again on the live state before authentication is switched off: a leak cannot be undone.
-func (r *Reconciler) confirm(ctx context.Context, o observation, d decision) error {
+// confirmDisablingAuthentication decides again on the live state before authentication is switched off: a leak cannot
+// be undone.
+func (r *Reconciler) confirmDisablingAuthentication(ctx context.Context, o observation, d decision) error {
 	off := permissions.Change{Kind: permissions.Disable}
 	if !slices.Contains(d.changes, off) {
 		return nil
@@ -177,14 +180,14 @@ func (r *Reconciler) confirm(ctx context.Context, o observation, d decision) err
 		return err
 	}
 	live.store = o.store
-	if live.whyCannotChange() != "" || !slices.Contains(decide(live).changes, off) {
+	if live.whyCannotChangeUsers() != "" || !slices.Contains(decideUserChanges(live).changes, off) {
 		return errChanged
 	}
 	return nil
 }
 
-// writeRecord writes the Secret NAME-root-user if it differs.
-func (r *Reconciler) writeRecord(ctx context.Context, o observation, record *jobs.RootUser) error {
+// writeRootUserSecret writes the Secret NAME-root-user if it differs.
+func (r *Reconciler) writeRootUserSecret(ctx context.Context, o observation, record *jobs.RootUser) error {
 	if record == nil {
 		return nil
 	}
@@ -213,15 +216,15 @@ func (r *Reconciler) writeRecord(ctx context.Context, o observation, record *job
 
 // report stores the result in the ledger, and triggers a reconcile of the cluster and of each EtcdUser whose entry has
 // changed.
-func (r *Reconciler) report(ctx context.Context, o observation, e entry) {
-	key, before := client.ObjectKeyFromObject(o.cluster).String(), r.Ledger.entry(o.cluster)
+func (r *Reconciler) report(ctx context.Context, o observation, e ledgerEntry) {
+	key, before := client.ObjectKeyFromObject(o.cluster).String(), r.Ledger.ledgerEntry(o.cluster)
 	o.store = cmp.Or(o.store, r.stores.Of(key))
-	e.Users = o.notices(e.Enabled)
+	e.Users = o.usersStatus(e.Enabled)
 	if o.store != nil {
 		e.HasRestrictedUsers = o.store.HasRestrictedUsers()
 	}
 	if e.Enabled && o.store == nil { // etcd has not been read since the operator started
-		e.Users = withWithdrawn(e.Users, before.Users)
+		e.Users = keepWithdrawnUsers(e.Users, before.Users)
 	}
 	r.Ledger.entries.Keep(key, e)
 	if !reflect.DeepEqual(e.Authentication, before.Authentication) || !reflect.DeepEqual(e.applied, before.applied) {

@@ -28,7 +28,7 @@ func TestConfirm_StaleCacheDoesNotDisableAuthentication(t *testing.T) {
 		live := kubetest.New(t, append(tls.Objects(), record)...)
 		cached := fake.NewClientBuilder().WithScheme(live.Scheme()).WithIndex(&v1alpha1.EtcdUser{}, ByCluster, ClusterKeys).Build()
 		r := &Reconciler{Client: cached, Live: live}
-		if err := r.confirm(t.Context(), *o, decide(*o)); !errors.Is(err, want) {
+		if err := r.confirmDisablingAuthentication(t.Context(), *o, decideUserChanges(*o)); !errors.Is(err, want) {
 			t.Errorf("with the recorded CAs %v the answer is %v, want %v", recorded, err, want)
 		}
 	}

@@ -24,30 +24,30 @@ type decision struct {
 	more bool
 }
 
-func decide(o observation) decision {
-	if !o.managed() {
-		return o.unmanaged()
+func decideUserChanges(o observation) decision {
+	if !o.managesEtcdUsers() {
+		return o.decideForUnmanagedUsers()
 	}
 	users := o.wantedUsers()
-	record := o.recordFor(users)
+	record := o.rootSecretForManagedUsers(users)
 	d := decision{record: &record, enabled: o.store.Enabled}
-	exposed := o.accepts(record.TenantCAs)
+	exposed := o.membersTrustAnyCA(record.TenantCAs)
 	if permissions.WantsAuthentication(o.cluster) {
-		d.problem = o.obstacleToEnabling()
+		d.problem = o.obstacleToEnablingAuth()
 		if d.problem.Message != "" && !d.enabled && !exposed {
 			return d
 		}
 	} else {
-		d.problem = o.obstacleToDisabling(users, record)
+		d.problem = o.obstacleToDisablingAuth(users, record)
 		if d.problem.Message == "" {
-			return o.switchOff(record)
+			return o.decideToDisableAuthentication(record)
 		}
 	}
 	if !d.enabled {
 		// Users with limited permissions that have no certificate yet are created later, so that they cannot delay enabling
 		// authentication.
 		// Invariant: every user that has a certificate exists before authentication is enabled.
-		waits := o.newcomers(record)
+		waits := o.usersWithoutCertificate(record)
 		users = slices.DeleteFunc(users, func(u permissions.User) bool { return !u.All && waits[u.Name] })
 	}
 	d.changes = o.store.Changes(users)
@@ -59,17 +59,18 @@ func decide(o observation) decision {
 	return d
 }
 
-// unmanaged decides for a cluster whose etcd users the operator does not manage. It leaves etcd unchanged, and records
-// who has full access. Users get their passwords in advance, so that they have them when needed.
-func (o observation) unmanaged() decision {
-	if record := o.recordWithFullAccess(); o.secret != nil || len(record.FullAccess) > 0 {
+// decideForUnmanagedUsers decides for a cluster whose etcd users the operator does not manage. The decision leaves etcd
+// unchanged, and records who has full access. Users get their passwords in advance, so that they have them when needed.
+func (o observation) decideForUnmanagedUsers() decision {
+	if record := o.rootSecretWithFullAccessUsers(); o.secret != nil || len(record.FullAccess) > 0 {
 		return decision{record: &record}
 	}
 	return decision{}
 }
 
-// switchOff disables authentication, then removes the operator's users, and finally stops managing etcd's users.
-func (o observation) switchOff(record jobs.RootUser) decision {
+// decideToDisableAuthentication disables authentication, then removes the operator's users, and finally stops managing
+// etcd's users.
+func (o observation) decideToDisableAuthentication(record jobs.RootUser) decision {
 	changes := o.store.Changes(nil)
 	if o.store.Enabled {
 		changes = slices.Insert(changes, 0, permissions.Change{Kind: permissions.Disable})
@@ -86,16 +87,17 @@ func (o observation) wantedUsers() []permissions.User {
 		users = append(users, permissions.User{Name: permissions.Client, All: true})
 	}
 	for i := range o.users {
-		if wanted := o.wanted(&o.users[i]); wanted.HasPermissions() && !o.store.Foreign(wanted.Name) {
+		if wanted := o.wantedEtcdUser(&o.users[i]); wanted.HasPermissions() && !o.store.Foreign(wanted.Name) {
 			users = append(users, o.etcdUsers(&o.users[i], wanted)...)
 		}
 	}
 	return users
 }
 
-// wanted is the desired state of an EtcdUser in etcd. Its permissions depend on the two specs only. A user that etcd
-// already has counts as having a certificate, because its status may be behind or lost.
-func (o observation) wanted(u *v1alpha1.EtcdUser) permissions.User {
+// wantedEtcdUser is the desired state of an EtcdUser in etcd. Its permissions depend only on the specs of the EtcdUser
+// and the EtcdCluster. A user that etcd already has counts as having a certificate, because its status may be behind or
+// lost.
+func (o observation) wantedEtcdUser(u *v1alpha1.EtcdUser) permissions.User {
 	wanted := permissions.Effective(o.cluster, u)
 	if !wanted.HasPermissions() && o.store != nil && o.store.Owns(wanted.Name) {
 		wanted = permissions.Permitted(o.cluster, u)
@@ -104,24 +106,25 @@ func (o observation) wanted(u *v1alpha1.EtcdUser) permissions.User {
 	return wanted
 }
 
-// grants are the results for the EtcdUsers once the decision is applied.
+// grants returns, for each EtcdUser, the confirmation that etcd is ready for the user once the decision is applied.
 // Invariant: a user with limited permissions gets no grant, and therefore no certificate, before etcd enforces its
-// permissions, and before the status says so: a restore takes the state of authentication from there.
+// permissions, and before the cluster's status shows authentication as enabled: a restore takes the state of
+// authentication from the status.
 func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 	grants := make(map[types.NamespacedName]Grant, len(o.users))
 	enforced := d.enabled && permissions.HasAuthentication(o.cluster)
 	for i := range o.users {
 		u := &o.users[i]
-		wanted := o.wanted(u)
+		wanted := o.wantedEtcdUser(u)
 		if !wanted.HasPermissions() || (!wanted.All && !enforced) {
 			continue
 		}
 		g := Grant{
 			UID: u.UID, Generation: u.Generation, UserName: wanted.Name, Password: wanted.Password,
-			PreviousExpires: o.previousExpires(u), Kept: permissions.Refuse(o.cluster, u) != nil,
+			PreviousExpires: o.previousPasswordExpiry(u), Kept: permissions.Refuse(o.cluster, u) != nil,
 		}
 		if !d.enabled || !o.store.Foreign(wanted.Name) {
-			g.UserName = passwordUser(u, o.passwordVersion(u))
+			g.UserName = passwordUserName(u, o.passwordVersion(u))
 		}
 		g.Taken = d.enabled && o.store.Foreign(g.UserName)
 		if !wanted.All {
@@ -132,10 +135,10 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 	return grants
 }
 
-// renewals are the grants of a cluster without authentication whose Secret NAME-root-user cannot be written, so that
-// running applications keep getting certificates. A password needs the stored seed, and a new password must be recorded
-// first.
-func (o observation) renewals(d decision) map[types.NamespacedName]Grant {
+// renewalOnlyGrants are the grants of a cluster without authentication whose Secret NAME-root-user cannot be written,
+// so that running applications keep getting certificates. A password needs the stored seed, and a new password must be
+// recorded first.
+func (o observation) renewalOnlyGrants(d decision) map[types.NamespacedName]Grant {
 	o.users = slices.DeleteFunc(slices.Clone(o.users), func(u v1alpha1.EtcdUser) bool {
 		return u.Status.Issuer == nil || (u.Spec.Password != nil && (o.secret == nil || !o.passwordRecorded(&u)))
 	})

@@ -55,7 +55,7 @@ func TestDecide_LeavesForeignUsersAlone(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/"))
 	o.store.Enabled, o.store.Users = true, map[string][]string{"root": {"root"}, "client": {"reader"}, "web.a": {"root"}}
-	d := decide(*o)
+	d := decideUserChanges(*o)
 	if len(d.changes) > 0 {
 		t.Errorf("the changes are %v", d.changes)
 	}
@@ -139,7 +139,7 @@ func TestDecide_LeavesManualAuthenticationAlone(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
 	o.cluster.Spec.Access.Authentication, o.store.Enabled = new(v1alpha1.AuthenticationDisabled), true
-	if d := decide(*o); len(d.changes) > 0 || d.record.Managed {
+	if d := decideUserChanges(*o); len(d.changes) > 0 || d.record.Managed {
 		t.Errorf("the decision is %+v", d)
 	}
 }
@@ -149,7 +149,7 @@ func TestDecide_RevokesClientSecretOnRequest(t *testing.T) {
 	o := world()
 	o.settled()
 	o.cluster.Spec.Access.ClientSecret = new(v1alpha1.ClientSecretNoRights)
-	if d := decide(*o); !slices.Contains(d.changes, permissions.Change{Kind: permissions.DeleteUser, User: "client"}) {
+	if d := decideUserChanges(*o); !slices.Contains(d.changes, permissions.Change{Kind: permissions.DeleteUser, User: "client"}) {
 		t.Errorf("the changes are %v", d.changes)
 	}
 }
@@ -174,8 +174,8 @@ func TestRecordFor_LargeBundleOfExternalCAs(t *testing.T) {
 		ca.Certificates, ca.Identities = append(ca.Certificates, fmt.Sprint("ca", i)), append(ca.Identities, fmt.Sprint("key", i))
 	}
 	for range 2 {
-		if o.settled(); !slices.Equal(o.record.TenantCAs, o.signers()) {
-			t.Fatalf("the record has %v, want %v", o.record.TenantCAs, o.signers())
+		if o.settled(); !slices.Equal(o.record.TenantCAs, o.signingCAIDs()) {
+			t.Fatalf("the record has %v, want %v", o.record.TenantCAs, o.signingCAIDs())
 		}
 	}
 }

@@ -26,7 +26,7 @@ func TestStoredFormat3_UsersAreUnchanged(t *testing.T) {
 			"quorate:web.a": {{Key: "/web/", End: "/web0", Access: v1alpha1.AccessReadWrite}},
 		},
 	}
-	if d := decide(*o); len(d.changes) > 0 || !o.store.Owns("web.a") || !o.record.Managed || !o.accepts(o.record.TenantCAs) {
+	if d := decideUserChanges(*o); len(d.changes) > 0 || !o.store.Owns("web.a") || !o.record.Managed || !o.membersTrustAnyCA(o.record.TenantCAs) {
 		t.Errorf("the record is read as %+v, and the changes are %v", o.record, d.changes)
 	}
 }
@@ -38,7 +38,7 @@ func TestStoredWithdrawalsAreRead(t *testing.T) {
 	o.record = jobs.ReadRootUser(&corev1.Secret{Data: map[string][]byte{
 		"full-access": []byte("admin/a\nadmin/b"), "withdrawn": []byte("old/a older\nold/b older first"),
 	}})
-	if got := names(o.notices(false).Withdrawn); got != "old/b admin/a admin/b" {
+	if got := names(o.usersStatus(false).Withdrawn); got != "old/b admin/a admin/b" {
 		t.Errorf("the withdrawn users are %q", got)
 	}
 }

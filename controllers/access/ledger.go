@@ -36,12 +36,12 @@ type Grant struct {
 	Signer string
 }
 
-// entry is the outcome of a cluster's last reconcile.
-type entry struct {
+// ledgerEntry is the outcome of the last reconcile of a cluster's etcd users.
+type ledgerEntry struct {
 	state.Authentication
 	cluster types.UID
 	grants  map[types.NamespacedName]Grant
-	// held says why users without a grant must wait; empty if the next reconcile decides about them.
+	// held says why EtcdUsers that are not set up in etcd yet must wait; empty if the next reconcile handles them.
 	held string
 	// applied is the spec.access that etcd's users match; nil if that is not known. It is a copy rather than the cluster's
 	// generation, because edits of other fields must not wait for this controller, which changes nothing while the cluster
@@ -53,13 +53,14 @@ func accessSpec(c *v1alpha1.EtcdCluster) *v1alpha1.AccessSpec {
 	return cmp.Or(c.Spec.Access, &v1alpha1.AccessSpec{}).DeepCopy()
 }
 
-// matches reports whether etcd's users are known to match the cluster's spec.access.
-func (e entry) matches(c *v1alpha1.EtcdCluster) bool {
+// matchesAccessSpec reports whether etcd's users are known to match the cluster's spec.access.
+func (e ledgerEntry) matchesAccessSpec(c *v1alpha1.EtcdCluster) bool {
 	return equality.Semantic.DeepEqual(e.applied, accessSpec(c))
 }
 
-// reportsApplied reports whether the status proves that spec.access is applied, which a restarted operator relies on.
-func reportsApplied(c *v1alpha1.EtcdCluster) bool {
+// statusShowsAccessApplied reports whether the status proves that spec.access is applied, which a restarted operator
+// relies on.
+func statusShowsAccessApplied(c *v1alpha1.EtcdCluster) bool {
 	return ptr.Deref(c.Status.ObservedGeneration, 0) == c.Generation &&
 		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady) &&
 		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable)
@@ -67,22 +68,26 @@ func reportsApplied(c *v1alpha1.EtcdCluster) bool {
 
 // Ledger shares the state of etcd's users with the cluster and user controllers. It is kept only in memory, because
 // anyone who creates an EtcdUser may also be able to write its status. The zero value is ready for use.
-type Ledger struct{ entries memory.PerCluster[entry] }
+type Ledger struct {
+	entries memory.PerCluster[ledgerEntry]
+}
 
-func (l *Ledger) entry(c *v1alpha1.EtcdCluster) entry {
+func (l *Ledger) ledgerEntry(c *v1alpha1.EtcdCluster) ledgerEntry {
 	if e := l.entries.Of(client.ObjectKeyFromObject(c).String()); e.cluster == c.UID {
 		return e
 	}
-	e := entry{Authentication: authentication(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
+	e := ledgerEntry{
+		Authentication: authenticationState(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID,
+	}
 	e.Users = c.Status.Users.DeepCopy()
 	e.HasRestrictedUsers = state.RememberedBy(c).PrefixNotEnforced
-	if reportsApplied(c) {
+	if statusShowsAccessApplied(c) {
 		e.applied = accessSpec(c)
 	}
 	return e
 }
 
-func authentication(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Problem) state.Authentication {
+func authenticationState(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Problem) state.Authentication {
 	s := state.Authentication{Enabled: enabled, Problem: problem}
 	if enabled {
 		s.ClusterID = ptr.Deref(c.Status.ClusterID, "")
@@ -92,14 +97,14 @@ func authentication(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Probl
 
 // Authentication returns the cluster's authentication state. After the operator starts, it comes from the status.
 func (l *Ledger) Authentication(c *v1alpha1.EtcdCluster) state.Authentication {
-	e := l.entry(c)
-	e.Outdated = !e.matches(c)
+	e := l.ledgerEntry(c)
+	e.Outdated = !e.matchesAccessSpec(c)
 	return e.Authentication
 }
 
 // Grant returns the grant for this generation of the user. If there is none, held says what the cluster is waiting for.
 func (l *Ledger) Grant(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) (g *Grant, held string) {
-	e := l.entry(c)
+	e := l.ledgerEntry(c)
 	if g, found := e.grants[client.ObjectKeyFromObject(u)]; found && g.UID == u.UID && g.Generation == u.Generation {
 		return &g, ""
 	}

@@ -17,25 +17,25 @@ const (
 	maxNoticeMessage = 1024
 )
 
-// notices returns status.users of the cluster. o.store, the users as read from etcd, may be outdated or nil.
-func (o observation) notices(enabled bool) *v1alpha1.UsersStatus {
-	refused, withdrawn := o.refusedNotices(), o.unrevokedNotices()
+// usersStatus returns status.users of the cluster. o.store, the users as read from etcd, may be outdated or nil.
+func (o observation) usersStatus(enabled bool) *v1alpha1.UsersStatus {
+	refused, withdrawn := o.refusedUserNotices(), o.unrevokedPermissionNotices()
 	if !enabled {
-		withdrawn = o.unrestrictedNotices()
+		withdrawn = o.lingeringFullAccessNotices()
 	}
 	if len(refused)+len(withdrawn) == 0 {
 		return nil
 	}
-	s := &v1alpha1.UsersStatus{Refused: firstNotices(refused), Withdrawn: firstNotices(withdrawn)}
+	s := &v1alpha1.UsersStatus{Refused: truncateNotices(refused), Withdrawn: truncateNotices(withdrawn)}
 	if len(refused) > 0 {
 		s.RefusedCount = new(int32(len(refused)))
 	}
 	return s
 }
 
-// withWithdrawn copies into s the withdrawn users of an earlier status: those that keep access that the specs no longer
-// give.
-func withWithdrawn(s, earlier *v1alpha1.UsersStatus) *v1alpha1.UsersStatus {
+// keepWithdrawnUsers copies into s the withdrawn users of an earlier status: those that keep access that the specs no
+// longer give.
+func keepWithdrawnUsers(s, earlier *v1alpha1.UsersStatus) *v1alpha1.UsersStatus {
 	if earlier == nil || len(earlier.Withdrawn) == 0 {
 		return s
 	}
@@ -44,7 +44,7 @@ func withWithdrawn(s, earlier *v1alpha1.UsersStatus) *v1alpha1.UsersStatus {
 	return s
 }
 
-func firstNotices(list []v1alpha1.UserNotice) []v1alpha1.UserNotice {
+func truncateNotices(list []v1alpha1.UserNotice) []v1alpha1.UserNotice {
 	list = list[:min(len(list), maxNotices)]
 	for i := range list {
 		list[i].Message = reasons.Shorten(list[i].Message, maxNoticeMessage)
@@ -52,10 +52,10 @@ func firstNotices(list []v1alpha1.UserNotice) []v1alpha1.UserNotice {
 	return list
 }
 
-// refusedNotices lists the users that get less than they request. Those that have had a certificate come first, and
+// refusedUserNotices lists the users that get less than they request. Those that have had a certificate come first, and
 // those from namespaces that the cluster does not allow come last, so that no namespace can crowd out a running
 // application.
-func (o observation) refusedNotices() []v1alpha1.UserNotice {
+func (o observation) refusedUserNotices() []v1alpha1.UserNotice {
 	var list []v1alpha1.UserNotice
 	rank := map[string]int{}
 	for i := range o.users {
@@ -79,15 +79,15 @@ func (o observation) refusedNotices() []v1alpha1.UserNotice {
 	return list
 }
 
-// unrestrictedNotices lists the users whose full access was withdrawn, but whose certificates still give it, because
-// authentication is disabled.
-func (o observation) unrestrictedNotices() []v1alpha1.UserNotice {
+// lingeringFullAccessNotices lists the users whose full access was withdrawn, but whose certificates still give it,
+// because authentication is disabled.
+func (o observation) lingeringFullAccessNotices() []v1alpha1.UserNotice {
 	do := "set spec.tls.caRotation to a new value"
 	if certs.HasSource(o.cluster) {
 		do = "give the client certificate issuer a new CA"
 	}
 	var list []v1alpha1.UserNotice
-	for _, w := range o.recordWithFullAccess().Withdrawn {
+	for _, w := range o.rootSecretWithFullAccessUsers().Withdrawn {
 		list = append(list, v1alpha1.UserNotice{
 			Name: w.Name, Reason: v1alpha1.ReasonAuthenticationDisabled,
 			Message: "without authentication, its certificate has full access until it expires. Set " +
@@ -97,9 +97,9 @@ func (o observation) unrestrictedNotices() []v1alpha1.UserNotice {
 	return list
 }
 
-// unrevokedNotices lists the users that have more permissions in etcd than the specs permit, because the operator
-// cannot change them now.
-func (o observation) unrevokedNotices() []v1alpha1.UserNotice {
+// unrevokedPermissionNotices lists the users that have more permissions in etcd than the specs permit, because the
+// operator cannot change them now.
+func (o observation) unrevokedPermissionNotices() []v1alpha1.UserNotice {
 	if o.store == nil {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (o observation) unrevokedNotices() []v1alpha1.UserNotice {
 			list = append(list, v1alpha1.UserNotice{
 				Name: namespace + "/" + user, Reason: reasons.UsersNotWritten.Reason,
 				Message: "it keeps " + has.Summary() + ", because the operator cannot update the users of the cluster: " +
-					cmp.Or(o.whyCannotChange(), "status.waits shows the error"),
+					cmp.Or(o.whyCannotChangeUsers(), "status.waits shows the error"),
 			})
 		}
 	}

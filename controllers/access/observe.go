@@ -48,21 +48,21 @@ type observation struct {
 	store       *permissions.Store
 }
 
-// managed reports whether the operator manages etcd's users. Otherwise it never queries them.
-func (o observation) managed() bool {
+// managesEtcdUsers reports whether the operator manages etcd's users. Otherwise it never queries them.
+func (o observation) managesEtcdUsers() bool {
 	return permissions.WantsAuthentication(o.cluster) || permissions.HasAuthentication(o.cluster) || o.record.Managed
 }
 
-// whyCannotChange says why etcd's users cannot be changed now; empty if the operator can change them.
-func (o observation) whyCannotChange() string {
+// whyCannotChangeUsers says why etcd's users cannot be changed now; empty if the operator can change them.
+func (o observation) whyCannotChangeUsers() string {
 	if ptr.Deref(o.cluster.Spec.Paused, false) {
 		return "it is paused"
 	}
-	return o.whyUnreachable()
+	return o.whyEtcdUnreachable()
 }
 
-// whyUnreachable says why the operator cannot work with etcd's users, even without a pause; empty if it can.
-func (o observation) whyUnreachable() string {
+// whyEtcdUnreachable says why the operator cannot work with etcd's users, even without a pause; empty if it can.
+func (o observation) whyEtcdUnreachable() string {
 	c := o.cluster
 	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)
 	switch {
@@ -97,7 +97,7 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 		o.record = jobs.ReadRootUser(o.secret)
 	}
 	o.record.Password, o.record.Seed = cmp.Or(o.record.Password, rand.Text()), cmp.Or(o.record.Seed, rand.Text())
-	if !o.managed() && (!canIssueCertificates(o.cluster) || (o.secret == nil && len(o.users) == 0)) {
+	if !o.managesEtcdUsers() && (!canIssueCertificates(o.cluster) || (o.secret == nil && len(o.users) == 0)) {
 		return o, nil
 	}
 	ca, err := ClusterSecret(ctx, reader, o.cluster, certs.CAName(key.Name, state.ClientSide))
@@ -172,8 +172,8 @@ func (o *observation) addPod(p state.Pod) {
 	}
 }
 
-// readEtcd reads the users from the first member that answers, and returns the connection to it.
-func (r *Reconciler) readEtcd(ctx context.Context, o *observation) (Etcd, error) {
+// readEtcdUsers reads the users from the first member that answers, and returns the connection to it.
+func (r *Reconciler) readEtcdUsers(ctx context.Context, o *observation) (Etcd, error) {
 	key := client.ObjectKeyFromObject(o.cluster).String()
 	failure := errors.New("no voting member is running")
 	for _, pod := range o.pods {

@@ -22,7 +22,7 @@ func TestHeld_WhileAnyPlainMemberMayAnswer(t *testing.T) {
 		o := world()
 		o.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
 		o.addPod(tt.plain)
-		if got := o.whyCannotChange(); (got != "") != tt.held {
+		if got := o.whyCannotChangeUsers(); (got != "") != tt.held {
 			t.Errorf("%s without certificates: held is %q", name, got)
 		}
 	}

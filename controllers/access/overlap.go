@@ -16,16 +16,16 @@ import (
 // maxPrevious is how many previous passwords of an EtcdUser stay valid at once.
 const maxPrevious = 4
 
-func overlapOf(u *v1alpha1.EtcdUser) time.Duration {
+func passwordOverlap(u *v1alpha1.EtcdUser) time.Duration {
 	if p := u.Spec.Password; p != nil && p.Overlap != nil {
 		return p.Overlap.Duration
 	}
 	return 0
 }
 
-// passwordUser returns the etcd user that has this password. etcd has one password for each user, so a password that
-// must be valid at the same time as another gets an etcd user of its own.
-func passwordUser(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string {
+// passwordUserName returns the etcd user that has this password. etcd has one password for each user, so a password
+// that must be valid at the same time as another gets an etcd user of its own.
+func passwordUserName(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string {
 	if v.OwnUser {
 		return permissions.PasswordUserName(u, v.Generation)
 	}
@@ -36,21 +36,21 @@ func passwordUser(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string {
 // Invariant: the overlap of a password begins only once the Secrets have a newer one.
 // Invariant: an overlap only keeps what etcd has, so it never brings a password back.
 func (o observation) previousPasswords(u *v1alpha1.EtcdUser) []jobs.PreviousPassword {
-	if overlapOf(u) == 0 || o.store == nil {
+	if passwordOverlap(u) == 0 || o.store == nil {
 		return nil
 	}
 	current, list := o.passwordVersion(u), slices.Clone(o.record.Previous[u.UID])
 	if recorded, found := o.record.Passwords[u.UID]; found && recorded != current {
-		list = append(list, jobs.PreviousPassword{User: passwordUser(u, recorded)})
+		list = append(list, jobs.PreviousPassword{User: passwordUserName(u, recorded)})
 	}
-	name := passwordUser(u, current)
+	name := passwordUserName(u, current)
 	for i := range list {
 		if list[i].Replaced.IsZero() && ptr.Deref(u.Status.PasswordUserName, "") == name {
 			list[i].Replaced = time.Unix(o.now.Unix(), 0)
 		}
 	}
 	list = slices.DeleteFunc(list, func(p jobs.PreviousPassword) bool {
-		expired := !p.Replaced.IsZero() && !o.now.Before(p.Replaced.Add(overlapOf(u)))
+		expired := !p.Replaced.IsZero() && !o.now.Before(p.Replaced.Add(passwordOverlap(u)))
 		return expired || p.User == name || !o.store.HasAnyPassword(p.User)
 	})
 	return list[max(0, len(list)-maxPrevious):]
@@ -71,7 +71,7 @@ func (o observation) allPreviousPasswords() map[types.UID][]jobs.PreviousPasswor
 // one for each password that needs a separate user.
 func (o observation) etcdUsers(u *v1alpha1.EtcdUser, wanted permissions.User) []permissions.User {
 	users := []permissions.User{wanted}
-	if name := passwordUser(u, o.passwordVersion(u)); name != wanted.Name {
+	if name := passwordUserName(u, o.passwordVersion(u)); name != wanted.Name {
 		users[0].Password, wanted.Name = "", name
 		users = append(users, wanted)
 	}
@@ -85,19 +85,19 @@ func (o observation) etcdUsers(u *v1alpha1.EtcdUser, wanted permissions.User) []
 	return users
 }
 
-// previousExpires returns when the last of a user's previous passwords expires; zero if no overlap is running.
-func (o observation) previousExpires(u *v1alpha1.EtcdUser) time.Time {
+// previousPasswordExpiry returns when the last of a user's previous passwords expires; zero if no overlap is running.
+func (o observation) previousPasswordExpiry(u *v1alpha1.EtcdUser) time.Time {
 	if list := o.previousPasswords(u); len(list) > 0 && !list[len(list)-1].Replaced.IsZero() {
-		return list[len(list)-1].Replaced.Add(overlapOf(u))
+		return list[len(list)-1].Replaced.Add(passwordOverlap(u))
 	}
 	return time.Time{}
 }
 
-// untilExpiry shortens the time until the next reconcile to when a previous password expires.
-func (o observation) untilExpiry(again time.Duration) time.Duration {
+// capAtPasswordExpiry shortens the time until the next reconcile to when a previous password expires.
+func (o observation) capAtPasswordExpiry(again time.Duration) time.Duration {
 	for i := range o.users {
 		for _, p := range o.previousPasswords(&o.users[i]) {
-			if left := p.Replaced.Add(overlapOf(&o.users[i])).Sub(o.now); left > 0 {
+			if left := p.Replaced.Add(passwordOverlap(&o.users[i])).Sub(o.now); left > 0 {
 				again = min(cmp.Or(again, left), left)
 			}
 		}

@@ -104,14 +104,14 @@ func TestOverlap_BeginsWhenTheSecretsAreWritten(t *testing.T) {
 	o.rotateWith("a", time.Hour)
 	o.settled()
 	o.now = o.now.Add(24 * time.Hour)
-	if g := o.grant(); !o.signsIn(old) || !g.PreviousExpires.IsZero() || o.untilExpiry(poll) != poll {
+	if g := o.grant(); !o.signsIn(old) || !g.PreviousExpires.IsZero() || o.capAtPasswordExpiry(poll) != poll {
 		t.Fatal("the overlap runs while the Secrets still have the old password")
 	}
 	if g := o.deliver(); !g.PreviousExpires.Equal(o.now.Add(time.Hour)) || old.UserName != "web.a" || g.UserName != "web.a.2" {
 		t.Errorf("%s follows %s, whose password expires at %s", g.UserName, old.UserName, g.PreviousExpires)
 	}
-	if o.now = o.now.Add(time.Hour - time.Second); o.untilExpiry(poll) != time.Second {
-		t.Errorf("a second before the end, the next reconcile is in %s", o.untilExpiry(poll))
+	if o.now = o.now.Add(time.Hour - time.Second); o.capAtPasswordExpiry(poll) != time.Second {
+		t.Errorf("a second before the end, the next reconcile is in %s", o.capAtPasswordExpiry(poll))
 	}
 }
 
@@ -163,8 +163,8 @@ func TestOverlap_WithdrawsNoCertificate(t *testing.T) {
 		o.deliver()
 		o.now = o.now.Add(time.Hour)
 	}
-	if len(o.record.TenantCAs) != before || o.notices(true) != nil {
-		t.Errorf("the tenants' CAs are %v, and the status has %+v", o.record.TenantCAs, o.notices(true))
+	if len(o.record.TenantCAs) != before || o.usersStatus(true) != nil {
+		t.Errorf("the tenants' CAs are %v, and the status has %+v", o.record.TenantCAs, o.usersStatus(true))
 	}
 }
 

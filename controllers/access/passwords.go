@@ -31,10 +31,10 @@ func (o observation) password(u *v1alpha1.EtcdUser) string {
 	if u.Spec.Password == nil {
 		return ""
 	}
-	return o.derive(u, o.passwordVersion(u))
+	return o.derivePassword(u, o.passwordVersion(u))
 }
 
-func (o observation) derive(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string {
+func (o observation) derivePassword(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string {
 	input := fmt.Sprintf("%s#%d/%s", u.UID, v.Generation, v.Rotation)
 	if v.Generation <= firstGeneration {
 		input = string(u.UID) + "/" + ptr.Deref(u.Spec.Password.Rotation, "")
@@ -50,14 +50,14 @@ func (o observation) derive(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string
 // Invariant: a password changes only if spec.password or the seed does.
 func (o observation) passwordVersion(u *v1alpha1.EtcdUser) jobs.PasswordVersion {
 	recorded := o.record.Passwords[u.UID]
-	asked := jobs.PasswordVersion{Generation: u.Generation, Rotation: rotationOf(u)}
-	asked.OwnUser = overlapOf(u) > 0 && recorded.Rotation != "" && recorded.Rotation != noPassword
+	asked := jobs.PasswordVersion{Generation: u.Generation, Rotation: passwordRotationHash(u)}
+	asked.OwnUser = passwordOverlap(u) > 0 && recorded.Rotation != "" && recorded.Rotation != noPassword
 	if recorded.Generation > asked.Generation { // the cache is behind
 		return recorded
 	}
 	inEtcd := o.store != nil && o.store.Owns(permissions.Name(u))
 	if inEtcd && u.Spec.Password != nil {
-		if v, found := o.versionInEtcd(u, recorded); found {
+		if v, found := o.passwordVersionInEtcd(u, recorded); found {
 			return v
 		}
 	}
@@ -71,12 +71,14 @@ func (o observation) passwordVersion(u *v1alpha1.EtcdUser) jobs.PasswordVersion 
 	}
 }
 
-// versionInEtcd finds the password that etcd has for the current rotation, unless it is older than the recorded one,
-// as after a restore of etcd. It is newer if the record comes from an earlier release or from a backup.
-func (o observation) versionInEtcd(u *v1alpha1.EtcdUser, recorded jobs.PasswordVersion) (jobs.PasswordVersion, bool) {
-	v := jobs.PasswordVersion{Generation: max(recorded.Generation, firstGeneration), Rotation: rotationOf(u)}
+// passwordVersionInEtcd finds the password that etcd has for the current rotation, unless it is older than the recorded
+// one, as after a restore of etcd. It is newer if the record comes from an earlier release or from a backup.
+func (o observation) passwordVersionInEtcd(
+	u *v1alpha1.EtcdUser, recorded jobs.PasswordVersion,
+) (jobs.PasswordVersion, bool) {
+	v := jobs.PasswordVersion{Generation: max(recorded.Generation, firstGeneration), Rotation: passwordRotationHash(u)}
 	has := func() bool {
-		password := o.derive(u, v)
+		password := o.derivePassword(u, v)
 		v.OwnUser = o.store.HasPassword(permissions.PasswordUserName(u, v.Generation), password)
 		return v.OwnUser || o.store.HasPassword(permissions.Name(u), password)
 	}
@@ -92,7 +94,7 @@ func (o observation) versionInEtcd(u *v1alpha1.EtcdUser, recorded jobs.PasswordV
 	return v, false
 }
 
-func rotationOf(u *v1alpha1.EtcdUser) string {
+func passwordRotationHash(u *v1alpha1.EtcdUser) string {
 	if u.Spec.Password == nil {
 		return noPassword
 	}

@@ -136,10 +136,10 @@ func TestPassword_IsNotGrantedBeforeItIsRecorded(t *testing.T) {
 	o.users[0].Status.Issuer = &v1alpha1.UserIssuer{}
 	o.editPassword("")
 	o.granted()
-	if len(o.renewals(decide(*o))) != 1 {
+	if len(o.renewalOnlyGrants(decideUserChanges(*o))) != 1 {
 		t.Error("a user with a recorded password gets no renewal")
 	}
-	if o.editPassword("a"); len(o.renewals(decide(*o))) != 0 {
+	if o.editPassword("a"); len(o.renewalOnlyGrants(decideUserChanges(*o))) != 0 {
 		t.Error("a password is granted although the record cannot be written")
 	}
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// obstacleToEnabling returns the problem if a client would lose access when authentication is enabled, or if a manually
-// created user keeps more permissions than the spec gives. The zero Problem means that there is none.
-func (o observation) obstacleToEnabling() reasons.Problem {
+// obstacleToEnablingAuth returns the problem if a client would lose access when authentication is enabled, or if a
+// manually created user keeps more permissions than the spec gives. The zero Problem means that there is none.
+func (o observation) obstacleToEnablingAuth() reasons.Problem {
 	c := o.cluster
 	if o.store.Foreign(permissions.Client) && !permissions.ClientHasAllPermissions(c) {
 		return reasons.AuthChangeRefused.With("the user client keeps its permissions, because the operator did not " +
@@ -26,7 +26,7 @@ func (o observation) obstacleToEnabling() reasons.Problem {
 	if o.store.Enabled {
 		return reasons.Problem{}
 	}
-	for _, name := range o.withAllPermissions() {
+	for _, name := range o.fullAccessUserNames() {
 		if o.store.Foreign(name) && !o.store.User(name).All {
 			return reasons.AuthChangeRefused.With("authentication stays off: user " + name + " was created manually without " +
 				"the root role").Do(reasons.DeleteOperatorUser.With(name))
@@ -40,8 +40,8 @@ func (o observation) obstacleToEnabling() reasons.Problem {
 	return reasons.Problem{}
 }
 
-// withAllPermissions are the users that have full permissions without authentication, and should keep them.
-func (o observation) withAllPermissions() []string {
+// fullAccessUserNames are the users that have full permissions without authentication, and should keep them.
+func (o observation) fullAccessUserNames() []string {
 	names := []string{permissions.Root, permissions.Client}
 	for i := range o.users {
 		if u := &o.users[i]; permissions.Permitted(o.cluster, u).All {
@@ -51,18 +51,18 @@ func (o observation) withAllPermissions() []string {
 	return names
 }
 
-// obstacleToDisabling returns the problem if disabling authentication would give someone full permissions. The zero
+// obstacleToDisablingAuth returns the problem if disabling authentication would give someone full permissions. The zero
 // Problem means that there is none.
 // Invariant: authentication stays enabled while a member accepts a certificate of a user with limited permissions.
-func (o observation) obstacleToDisabling(users []permissions.User, record jobs.RootUser) reasons.Problem {
+func (o observation) obstacleToDisablingAuth(users []permissions.User, record jobs.RootUser) reasons.Problem {
 	const stays = "authentication stays on"
-	switch tenants := o.tenants(users); {
+	switch tenants := o.restrictedUserNames(users); {
 	case o.store.Enabled && len(tenants) > 0:
 		return reasons.AuthChangeRefused.With(stays + ", because these users would otherwise get full access: " +
-			abbreviate(tenants)).Do(reasons.DeleteTenants)
-	case !o.accepts(record.TenantCAs):
+			abbreviateNames(tenants)).Do(reasons.DeleteTenants)
+	case !o.membersTrustAnyCA(record.TenantCAs):
 		return reasons.Problem{}
-	case !overlap(record.TenantCAs, recordedAs(ptr.Deref(o.clientCA.Next, o.clientCA.Signer))):
+	case !haveCommonElement(record.TenantCAs, recordedCAIDs(ptr.Deref(o.clientCA.Next, o.clientCA.Signer))):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, stays+" until the rotation of the client CA has finished")
 	}
 	do := reasons.RotateCAs
@@ -73,8 +73,8 @@ func (o observation) obstacleToDisabling(users []permissions.User, record jobs.R
 		"access").Do(do)
 }
 
-// tenants are the users with limited permissions, whether or not the operator created them.
-func (o observation) tenants(users []permissions.User) []string {
+// restrictedUserNames are the users with limited permissions, whether or not the operator created them.
+func (o observation) restrictedUserNames(users []permissions.User) []string {
 	var names []string
 	for _, u := range users {
 		if !u.All && !permissions.IsPasswordUser(u.Name) {
@@ -90,31 +90,32 @@ func (o observation) tenants(users []permissions.User) []string {
 	return names
 }
 
-// signers are the client CAs that have signed certificates. The next CA of a rotation has not.
-func (o observation) signers() []string {
-	return slices.Concat(recordedAs(ptr.Deref(o.clientCA.Previous, state.CA{})), recordedAs(o.clientCA.Signer))
+// signingCAIDs are the client CAs that have signed certificates. The incoming CA of a rotation is left out, because it
+// has signed none yet.
+func (o observation) signingCAIDs() []string {
+	return slices.Concat(recordedCAIDs(ptr.Deref(o.clientCA.Previous, state.CA{})), recordedCAIDs(o.clientCA.Signer))
 }
 
-// recordedAs returns the IDs under which the Secret NAME-root-user records a CA. An external CA may be renewed with the
-// same key, which revokes no certificate, so the IDs that survive a renewal are included for it.
-func recordedAs(ca state.CA) []string {
+// recordedCAIDs returns the IDs under which the Secret NAME-root-user records a CA. An external CA may be renewed with
+// the same key, which revokes no certificate, so the IDs that survive a renewal are included for it.
+func recordedCAIDs(ca state.CA) []string {
 	if ca.Key {
 		return ca.Certificates
 	}
 	return slices.Concat(ca.Certificates, ca.Identities)
 }
 
-// accepts reports whether a member trusts one of the CAs, or would after a restart.
-func (o observation) accepts(cas []string) bool {
+// membersTrustAnyCA reports whether a member trusts one of the CAs, or would after a restart.
+func (o observation) membersTrustAnyCA(cas []string) bool {
 	next := ptr.Deref(o.clientCA.Next, state.CA{}).Certificates
-	return overlap(cas, slices.Concat(o.signers(), next, o.trusted)) || (len(cas) > 0 && o.trustUnknown)
+	return haveCommonElement(cas, slices.Concat(o.signingCAIDs(), next, o.trusted)) || (len(cas) > 0 && o.trustUnknown)
 }
 
-func overlap(a, b []string) bool {
+func haveCommonElement(a, b []string) bool {
 	return slices.ContainsFunc(a, func(s string) bool { return slices.Contains(b, s) })
 }
 
-func abbreviate(names []string) string {
+func abbreviateNames(names []string) string {
 	const most = 2
 	if len(names) <= most {
 		return strings.Join(names, ", ")

@@ -24,11 +24,11 @@ func canIssueCertificates(c *v1alpha1.EtcdCluster) bool {
 	return mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
 }
 
-// recordWithFullAccess returns the content of the Secret NAME-root-user, updated with the users that have full access
-// now, and those that have lost it (withdrawn users).
+// rootSecretWithFullAccessUsers returns the content of the Secret NAME-root-user, updated with the users that have full
+// access now, and those that have lost it (withdrawn users).
 // Invariant: a user is recorded before it gets a certificate, so its withdrawal is noticed even if it is deleted while
 // authentication is off or the operator is down. The newest withdrawals are kept: their CAs are trusted longest.
-func (o observation) recordWithFullAccess() jobs.RootUser {
+func (o observation) rootSecretWithFullAccessUsers() jobs.RootUser {
 	record, full := o.record, map[string]bool{}
 	record.FullAccess, record.Withdrawn, record.Passwords = nil, nil, o.passwordVersions()
 	record.Previous = o.allPreviousPasswords()
@@ -38,7 +38,7 @@ func (o observation) recordWithFullAccess() jobs.RootUser {
 		}
 	}
 	for _, w := range o.record.Withdrawn {
-		if !full[w.Name] && (!o.clientCA.Recorded || o.accepts(w.CAs)) {
+		if !full[w.Name] && (!o.clientCA.Recorded || o.membersTrustAnyCA(w.CAs)) {
 			record.Withdrawn = append(record.Withdrawn, w)
 		}
 	}
@@ -46,7 +46,7 @@ func (o observation) recordWithFullAccess() jobs.RootUser {
 		switch {
 		case full[name]:
 		case o.clientCA.Recorded:
-			record.Withdrawn = append(record.Withdrawn, jobs.Withdrawal{Name: name, CAs: o.signers()})
+			record.Withdrawn = append(record.Withdrawn, jobs.Withdrawal{Name: name, CAs: o.signingCAIDs()})
 		default: // its CAs are unknown for now
 			record.FullAccess = append(record.FullAccess, name)
 		}
@@ -56,21 +56,21 @@ func (o observation) recordWithFullAccess() jobs.RootUser {
 	return record
 }
 
-// recordFor returns the content of the Secret NAME-root-user for a cluster whose etcd users the operator manages. While
-// authentication is enabled, it adds the CAs whose certificates must not get full access: those of withdrawn users, and
-// the current ones while there are users with limited permissions (tenants), before any of them gets a certificate. It
-// also adds the current ones when it removes a user, and when it finds authentication enabled without a record, because
-// it is then unknown who has received certificates.
-func (o observation) recordFor(users []permissions.User) jobs.RootUser {
-	record := o.recordWithFullAccess()
+// rootSecretForManagedUsers returns the content of the Secret NAME-root-user for a cluster whose etcd users the
+// operator manages. While authentication is enabled, it adds the CAs whose certificates must not get full access: those
+// of withdrawn users, and the current ones while there are users with limited permissions (tenants), before any of them
+// gets a certificate. It also adds the current ones when it removes a user, and when it finds authentication enabled
+// without a record, because it is then unknown who has received certificates.
+func (o observation) rootSecretForManagedUsers(users []permissions.User) jobs.RootUser {
+	record := o.rootSecretWithFullAccessUsers()
 	if o.store.Enabled {
 		var cas []string
 		for _, w := range record.Withdrawn {
 			cas = append(cas, w.CAs...)
 		}
 		removed := slices.DeleteFunc(o.store.Unwanted(users), permissions.IsPasswordUser)
-		if !record.Managed || len(o.tenants(users)) > 0 || (len(removed) > 0 && !o.inheritsRecord()) {
-			cas = append(cas, o.signers()...)
+		if !record.Managed || len(o.restrictedUserNames(users)) > 0 || (len(removed) > 0 && !o.rootSecretPredatesCluster()) {
+			cas = append(cas, o.signingCAIDs()...)
 		}
 		record.TenantCAs = slices.Clone(record.TenantCAs)
 		for _, ca := range cas {
@@ -78,29 +78,29 @@ func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 				record.TenantCAs = append(record.TenantCAs, ca)
 			}
 		}
-		record.TenantCAs = trimCAs(record.TenantCAs, slices.Concat(cas, o.signers(), o.trusted))
+		record.TenantCAs = dropOldestUnusedCAs(record.TenantCAs, slices.Concat(cas, o.signingCAIDs(), o.trusted))
 	}
 	record.Managed = true
 	return record
 }
 
-func trimCAs(recorded, inUse []string) []string {
+func dropOldestUnusedCAs(recorded, inUse []string) []string {
 	oldest := slices.Clone(recorded[:max(0, len(recorded)-keptCAs)])
 	return slices.DeleteFunc(recorded, func(ca string) bool {
 		return slices.Contains(oldest, ca) && !slices.Contains(inUse, ca)
 	})
 }
 
-// inheritsRecord reports whether the Secret NAME-root-user was retained, with the data, from an earlier EtcdCluster.
-// The Secret then lists the CAs of that cluster's users. The current CAs, which the operator generated, have signed for
-// a user only if the Secret lists them too.
-func (o observation) inheritsRecord() bool {
+// rootSecretPredatesCluster reports whether the Secret NAME-root-user was retained, with the data, from an earlier
+// EtcdCluster. The Secret then lists the CAs of that cluster's users. The current CAs, which the operator generated,
+// have signed for a user only if the Secret lists them too.
+func (o observation) rootSecretPredatesCluster() bool {
 	return o.secret != nil && o.secret.CreationTimestamp.Before(&o.cluster.CreationTimestamp) &&
 		!certs.HasSource(o.cluster)
 }
 
-// newcomers are the etcd names of the EtcdUsers that have never had a certificate.
-func (o observation) newcomers(record jobs.RootUser) map[string]bool {
+// usersWithoutCertificate are the etcd names of the EtcdUsers that have never had a certificate.
+func (o observation) usersWithoutCertificate(record jobs.RootUser) map[string]bool {
 	names := map[string]bool{}
 	for i := range o.users {
 		u := &o.users[i]

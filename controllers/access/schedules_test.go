@@ -43,7 +43,7 @@ func TestDecide_RandomSchedules(t *testing.T) {
 				}
 			},
 			"": func(t *rapid.T) {
-				if !o.store.Enabled && overlap(signed, o.trusted) {
+				if !o.store.Enabled && haveCommonElement(signed, o.trusted) {
 					t.Fatal("authentication is off, and members accept the certificate of a tenant")
 				}
 				if o.store.Enabled && (o.has(permissions.Root) != "all" || o.has(permissions.Client) != "all") {

@@ -34,7 +34,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 		return fmt.Errorf("index EtcdUsers by cluster: %w", err)
 	}
 	changed := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return relevantFields(e.ObjectOld) != relevantFields(e.ObjectNew)
+		return fieldsThatTriggerReconcile(e.ObjectOld) != fieldsThatTriggerReconcile(e.ObjectNew)
 	}}
 	err = ctrl.NewControllerManagedBy(mgr).Named("access").
 		For(cluster, builder.WithPredicates(changed)).
@@ -48,10 +48,10 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 	return nil
 }
 
-// relevantFields returns, as text to compare, the fields whose change needs a reconcile. These are the UID and
-// generation; for an EtcdUser, which password its Secrets have; and for an EtcdCluster, its ID, its authentication, its
-// members' versions and the reasons of its conditions.
-func relevantFields(obj client.Object) string {
+// fieldsThatTriggerReconcile returns, as text to compare, the fields whose change needs a reconcile. These are the UID
+// and generation; for an EtcdUser, which password its Secrets have; and for an EtcdCluster, its ID, its authentication,
+// its members' versions and the reasons of its conditions.
+func fieldsThatTriggerReconcile(obj client.Object) string {
 	text := fmt.Sprintln(obj.GetUID(), obj.GetGeneration())
 	if u, is := obj.(*v1alpha1.EtcdUser); is {
 		return text + ptr.Deref(u.Status.PasswordUserName, "")

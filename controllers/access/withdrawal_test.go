@@ -29,12 +29,12 @@ func TestWithdrawal_WithoutAuthentication(t *testing.T) {
 		spec.Authentication = nil
 		o.settled()
 		withdraw(o)
-		if o.settled(); o.store.Enabled || names(o.notices(false).Withdrawn) != "admin/a" {
-			t.Errorf("%s: enabled is %t, and the status is %+v", name, o.store.Enabled, o.notices(false))
+		if o.settled(); o.store.Enabled || names(o.usersStatus(false).Withdrawn) != "admin/a" {
+			t.Errorf("%s: enabled is %t, and the status is %+v", name, o.store.Enabled, o.usersStatus(false))
 		}
 		spec.Authentication = new(v1alpha1.AuthenticationEnabled)
-		if o.settled(); o.notices(true) != nil && len(o.notices(true).Withdrawn) > 0 {
-			t.Errorf("%s: with authentication the status is still %+v", name, o.notices(true))
+		if o.settled(); o.usersStatus(true) != nil && len(o.usersStatus(true).Withdrawn) > 0 {
+			t.Errorf("%s: with authentication the status is still %+v", name, o.usersStatus(true))
 		}
 		spec.Authentication = nil
 		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action.String(), "caRotation") {
@@ -76,11 +76,11 @@ func TestDecide_CreatesExistingUsersBeforeEnabling(t *testing.T) {
 func TestNotices_UnrevokedAccessDuringPause(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/"), user("web.b", "/web/b/"))
-	if o.settled(); o.notices(true) != nil {
-		t.Errorf("the status is %+v, want none", o.notices(true))
+	if o.settled(); o.usersStatus(true) != nil {
+		t.Errorf("the status is %+v, want none", o.usersStatus(true))
 	}
 	o.cluster.Spec.Paused, o.cluster.Spec.Access.Users[0].Prefixes[0] = new(true), "/web/b/"
-	s := o.notices(true)
+	s := o.usersStatus(true)
 	if names(s.Withdrawn) != "web/a" || !strings.Contains(s.Withdrawn[0].Message, "keeps ReadWrite /web/, because") ||
 		names(s.Refused) != "web/a" || !strings.Contains(s.Refused[0].Message, "leaves it ReadWrite /web/b/") {
 		t.Errorf("the status is %+v", s)
@@ -94,7 +94,7 @@ func TestNotices_UnknownNamespacesDoNotHideRefusedUser(t *testing.T) {
 		o.users = append(o.users, user(fmt.Sprint("a.", i)))
 	}
 	o.settled()
-	if s := o.notices(true); *s.RefusedCount != 41 || len(s.Refused) != maxNotices || s.Refused[0].Name != "web/app" {
+	if s := o.usersStatus(true); *s.RefusedCount != 41 || len(s.Refused) != maxNotices || s.Refused[0].Name != "web/app" {
 		t.Errorf("the status is %+v", s)
 	}
 }
@@ -115,8 +115,8 @@ func TestNotices_SurviveOperatorRestart(t *testing.T) {
 	o.settled()
 	o.store, o.cluster.Status.Users = nil, &v1alpha1.UsersStatus{Withdrawn: []v1alpha1.UserNotice{{Name: "web/a"}}}
 	r := &Reconciler{Ledger: &Ledger{}, WakeCluster: func(string) {}}
-	r.report(t.Context(), *o, r.Ledger.entry(o.cluster))
-	if got := r.Ledger.entry(o.cluster).Users; got == nil || names(got.Withdrawn) != "web/a" {
+	r.report(t.Context(), *o, r.Ledger.ledgerEntry(o.cluster))
+	if got := r.Ledger.ledgerEntry(o.cluster).Users; got == nil || names(got.Withdrawn) != "web/a" {
 		t.Errorf("the status is %+v", got)
 	}
 }

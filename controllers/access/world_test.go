@@ -46,7 +46,7 @@ func user(name string, prefixes ...v1alpha1.KeyPrefix) v1alpha1.EtcdUser {
 
 // step applies at most this many changes of a decision.
 func (o *observation) step(most int) decision {
-	d := decide(*o)
+	d := decideUserChanges(*o)
 	if d.record != nil {
 		o.secret = jobs.RootUserSecret(o.cluster, *d.record)
 		o.record = jobs.ReadRootUser(o.secret)

@@ -81,8 +81,8 @@ type sentStatus struct {
 	at              time.Time
 }
 
-// repeats reports whether an update with this status would only repeat the last one.
-func (last sentStatus) repeats(seen *backups.Archive, s v1alpha1.EtcdArchiveStatus) bool {
+// isRepeatedBy reports whether an update with this status would only repeat the last one.
+func (last sentStatus) isRepeatedBy(seen *backups.Archive, s v1alpha1.EtcdArchiveStatus) bool {
 	recent := last.resourceVersion == seen.Object.ResourceVersion && seen.Now.Sub(last.at) < rewriteAfter
 	return recent && equality.Semantic.DeepEqual(last.status, s)
 }
@@ -98,10 +98,10 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 		For(&v1alpha1.EtcdArchive{}).
 		Owns(&appsv1.Deployment{}).
 		Owns(&batchv1.CronJob{}).
-		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.archivesOf)).
+		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.archivesOfCluster)).
 		WithOptions(wiring.Options())
 	if r.KnowsBackups { // a poll could miss one that is deleted soon, whose copy retention would then keep
-		b.Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(archiveOf),
+		b.Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(archiveOfBackup),
 			builder.WithPredicates(predicate.GenerationChangedPredicate{}))
 	}
 	if err := b.Complete(r); err != nil {
@@ -110,8 +110,8 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 	return nil
 }
 
-// archiveOf finds the archive of an EtcdBackup.
-func archiveOf(_ context.Context, obj client.Object) []reconcile.Request {
+// archiveOfBackup finds the archive of an EtcdBackup.
+func archiveOfBackup(_ context.Context, obj client.Object) []reconcile.Request {
 	b, is := obj.(*v1alpha1.EtcdBackup)
 	if !is {
 		return nil
@@ -119,8 +119,8 @@ func archiveOf(_ context.Context, obj client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ArchiveName}}}
 }
 
-// archivesOf finds the archives of a cluster whose members or certificates may have changed.
-func (r *Reconciler) archivesOf(ctx context.Context, cluster client.Object) []reconcile.Request {
+// archivesOfCluster finds the archives of a cluster whose members or certificates may have changed.
+func (r *Reconciler) archivesOfCluster(ctx context.Context, cluster client.Object) []reconcile.Request {
 	var list v1alpha1.EtcdArchiveList
 	if r.Client.List(ctx, &list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy) != nil {
 		return nil // the poll finds out
@@ -213,7 +213,7 @@ func (r *Reconciler) report(ctx context.Context, seen *backups.Archive, s v1alph
 		cond.Message = r.Manual.Explain(cond.Reason, "", cond.Message, maxMessage)
 	}
 	a, key := seen.Object, client.ObjectKeyFromObject(seen.Object).String()
-	unchanged := equality.Semantic.DeepEqual(a.Status, s) || r.sent.Of(key).repeats(seen, s)
+	unchanged := equality.Semantic.DeepEqual(a.Status, s) || r.sent.Of(key).isRepeatedBy(seen, s)
 	a.Status = *s.DeepCopy()
 	r.Metrics.set(a, seen.Report, seen.Schedule.Every, seen.Now)
 	if unchanged {

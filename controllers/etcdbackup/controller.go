@@ -87,7 +87,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	case !b.DeletionTimestamp.IsZero():
 		return ctrl.Result{}, nil
 	case backups.IsSettled(b):
-		return ctrl.Result{}, r.clearJobs(ctx, b)
+		return ctrl.Result{}, r.deleteLeftoverJobs(ctx, b)
 	}
 	switch err := r.reconcile(ctx, b); {
 	case apierrors.IsConflict(err): // the cache is behind
@@ -112,7 +112,7 @@ func (r *Reconciler) reconcile(ctx context.Context, b *v1alpha1.EtcdBackup) erro
 	return r.report(ctx, b, status.OfBackup(seen, refusals))
 }
 
-func (r *Reconciler) clearJobs(ctx context.Context, b *v1alpha1.EtcdBackup) error {
+func (r *Reconciler) deleteLeftoverJobs(ctx context.Context, b *v1alpha1.EtcdBackup) error {
 	left, err := r.observer().BackupJobs(ctx, b)
 	if err != nil {
 		return err

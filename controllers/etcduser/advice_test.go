@@ -67,9 +67,9 @@ func newUser(t *testing.T, mode v1alpha1.TLSMode, more ...client.Object) *runnin
 
 func TestAdvice_NamespaceNotPermitted(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSManaged)
-	o.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
+	o.writeSecret(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
 	o.follow(advice.Follows(t, reasons.RecreateUserForCluster), func() {
-		o.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other", "web")))
+		o.writeSecret(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other", "web")))
 	})
 }
 
@@ -96,7 +96,7 @@ func TestAdvice_SecretRejected(t *testing.T) {
 		u := o.get()
 		u.Spec.Secrets = []v1alpha1.UserSecret{{Name: "allowed"}}
 		u.Generation++
-		o.put(u)
+		o.writeSecret(u)
 	})
 }
 
@@ -138,7 +138,7 @@ func TestAdvice_IssuerSignsWithAnotherCA(t *testing.T) {
 	proof := advice.Follows(t, reasons.NoCertificate.Action)
 	for range 20 {
 		if o.signs(); !proof.IsAsked(o.get()) {
-			o.until(func() bool { return o.r.orders.Of("web/dns") == nil })
+			o.until(func() bool { return o.r.pendingRequests.Of("web/dns") == nil })
 		}
 		if proof.IsAsked(o.get()) {
 			break
@@ -154,9 +154,9 @@ func TestAdvice_SharedIssuer(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSCertManager)
 	shared := o.tls.Cluster.DeepCopy()
 	shared.Spec.TLS.CertManager.ClientIssuer.Kind = new("ClusterIssuer")
-	o.put(shared)
+	o.writeSecret(shared)
 	o.follow(advice.Follows(t, reasons.DedicateIssuer), func() {
-		o.put(o.tls.Cluster.DeepCopy())
+		o.writeSecret(o.tls.Cluster.DeepCopy())
 		o.signs()
 	})
 }

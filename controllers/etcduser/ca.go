@@ -65,14 +65,14 @@ func (r *Reconciler) clientCA(ctx context.Context, c *v1alpha1.EtcdCluster) (*cl
 		if published == nil {
 			return nil, nil
 		}
-		a.shared, err = r.sharesCA(ctx, c, a, published.Data[corev1.TLSCertKey])
+		a.shared, err = r.isCAShared(ctx, c, a, published.Data[corev1.TLSCertKey])
 	}
 	return a, err
 }
 
-// sharesCA reports whether the CA of an issuer is known to serve others, too: it has CAs below it, or another cluster
+// isCAShared reports whether the CA of an issuer is known to serve others, too: it has CAs below it, or another cluster
 // of the namespace has the same one.
-func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *clientCA, chain []byte) (bool, error) {
+func (r *Reconciler) isCAShared(ctx context.Context, c *v1alpha1.EtcdCluster, a *clientCA, chain []byte) (bool, error) {
 	var list corev1.SecretList
 	authorities := client.MatchingLabels{metadata.ComponentLabel: metadata.ComponentCA}
 	if err := r.Client.List(ctx, &list, client.InNamespace(c.Namespace), authorities); err != nil {
@@ -83,8 +83,8 @@ func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *c
 	}), nil
 }
 
-// id identifies the CA bundle and the CA that issued p, in the form of status.issuer.id and state.User.Holds.
-func (a *clientCA) id(p pki.Pair) string {
+// issuerID identifies the CA bundle and the CA that issued p, in the form of status.issuer.id and state.User.Holds.
+func (a *clientCA) issuerID(p pki.Pair) string {
 	issuer := ""
 	if a.signedBy.IssuerOf(p.Cert) != nil {
 		issuer = a.signedBy.Hash()
@@ -92,8 +92,8 @@ func (a *clientCA) id(p pki.Pair) string {
 	return certs.ClientsLoad(a.bundle.Hash(), issuer)
 }
 
-// values are the data that can be written to a Secret. They never include the CA's key.
-func (a *clientCA) values(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.UserValue][]byte {
+// secretValues are the data that can be written to a Secret. They never include the CA's key.
+func (a *clientCA) secretValues(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.UserValue][]byte {
 	// Programs such as Cluster API and Kamaji assume that the first CA is the signer.
 	trusted := a.signedBy.PEM()
 	for _, ca := range a.bundle.Certificates() {
@@ -104,16 +104,16 @@ func (a *clientCA) values(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.User
 	return map[v1alpha1.UserValue][]byte{
 		v1alpha1.ValueCA: trusted, v1alpha1.ValueCertificate: p.Cert, v1alpha1.ValuePrivateKey: p.Key,
 		v1alpha1.ValueEndpoints:  []byte(strings.Join(c.Status.Endpoints, ",")),
-		v1alpha1.ValueHosts:      hostsOf(c.Status.Endpoints),
+		v1alpha1.ValueHosts:      joinURLHosts(c.Status.Endpoints),
 		v1alpha1.ValueServiceURL: []byte(metadata.ClientServiceURL(c)),
 
 		v1alpha1.ValueHTTPEndpoints:  []byte(strings.Join(metadata.HTTPEndpoints(c), ",")),
-		v1alpha1.ValueHTTPHosts:      hostsOf(metadata.HTTPEndpoints(c)),
+		v1alpha1.ValueHTTPHosts:      joinURLHosts(metadata.HTTPEndpoints(c)),
 		v1alpha1.ValueHTTPServiceURL: []byte(metadata.HTTPServiceURL(c)),
 	}
 }
 
-func hostsOf(urls []string) []byte {
+func joinURLHosts(urls []string) []byte {
 	hosts := make([]string, len(urls))
 	for i, url := range urls {
 		_, hosts[i], _ = strings.Cut(url, "://")

@@ -28,12 +28,12 @@ const (
 	signingLimit = 10 * time.Minute
 )
 
-// errNotYet says that cert-manager is about to sign the certificate.
-var errNotYet = errors.New("not yet")
+// errNotSignedYet says that cert-manager is about to sign the certificate.
+var errNotSignedYet = errors.New("not yet")
 
-// order is a CertificateRequest that waits for cert-manager. The private key is only in memory, so a restarted operator
-// creates a new request.
-type order struct {
+// pendingCertificateRequest is a CertificateRequest that waits for cert-manager. The private key is only in memory, so
+// a restarted operator creates a new request.
+type pendingCertificateRequest struct {
 	request *unstructured.Unstructured
 	want    pki.Request
 	key     []byte
@@ -42,22 +42,24 @@ type order struct {
 
 // +kubebuilder:rbac:groups=cert-manager.io,resources=certificaterequests,verbs=get;create;delete
 
-// fromCertManager has the cluster's issuer sign a certificate. It returns errNotYet until that is done.
-func (r *Reconciler) fromCertManager(ctx context.Context, u *v1alpha1.EtcdUser, seen observation) (pki.Pair, error) {
-	user, want := client.ObjectKeyFromObject(u).String(), request(u, seen.cluster)
-	o := r.orders.Of(user)
+// issueWithCertManager has the cluster's issuer sign a certificate. It returns errNotSignedYet until that is done.
+func (r *Reconciler) issueWithCertManager(
+	ctx context.Context, u *v1alpha1.EtcdUser, seen observation,
+) (pki.Pair, error) {
+	user, want := client.ObjectKeyFromObject(u).String(), wantedCertificate(u, seen.cluster)
+	o := r.pendingRequests.Of(user)
 	if o == nil {
-		return pki.Pair{}, r.placeOrder(ctx, u, seen)
+		return pki.Pair{}, r.createCertificateRequest(ctx, u, seen)
 	}
 	err := r.Live.Get(ctx, client.ObjectKeyFromObject(o.request), o.request)
 	encoded, _, _ := unstructured.NestedString(o.request.Object, "status", "certificate")
 	switch waited := seen.now.Sub(o.since); {
 	case apierrors.IsNotFound(err), waited > signingLimit, !reflect.DeepEqual(o.want, want):
-		return pki.Pair{}, cmp.Or(r.closeOrder(ctx, user), errNotYet)
+		return pki.Pair{}, cmp.Or(r.deleteCertificateRequest(ctx, user), errNotSignedYet)
 	case err != nil:
 		return pki.Pair{}, fmt.Errorf("read the CertificateRequest: %w", err)
 	case encoded == "" && waited < signingTime:
-		return pki.Pair{}, errNotYet
+		return pki.Pair{}, errNotSignedYet
 	case encoded == "":
 		return pki.Pair{}, &reasons.AdvisedError{
 			Err:    errors.New("cert-manager has not signed it"),
@@ -65,11 +67,11 @@ func (r *Reconciler) fromCertManager(ctx context.Context, u *v1alpha1.EtcdUser, 
 		}
 	}
 	certificate, err := base64.StdEncoding.DecodeString(encoded)
-	return pki.Pair{Cert: certificate, Key: o.key}, errors.Join(err, r.closeOrder(ctx, user))
+	return pki.Pair{Cert: certificate, Key: o.key}, errors.Join(err, r.deleteCertificateRequest(ctx, user))
 }
 
-func (r *Reconciler) placeOrder(ctx context.Context, u *v1alpha1.EtcdUser, seen observation) error {
-	want := request(u, seen.cluster)
+func (r *Reconciler) createCertificateRequest(ctx context.Context, u *v1alpha1.EtcdUser, seen observation) error {
+	want := wantedCertificate(u, seen.cluster)
 	signing, key, err := pki.SigningRequest(want)
 	if err != nil {
 		return err
@@ -78,22 +80,23 @@ func (r *Reconciler) placeOrder(ctx context.Context, u *v1alpha1.EtcdUser, seen 
 	err = r.Client.Create(ctx, asked)
 	if apierrors.IsAlreadyExists(err) && r.Live.Get(ctx, client.ObjectKeyFromObject(asked), asked) == nil &&
 		metav1.IsControlledBy(asked, seen.cluster) { // its key went with a former operator
-		return cmp.Or(client.IgnoreNotFound(r.Client.Delete(ctx, asked)), errNotYet)
+		return cmp.Or(client.IgnoreNotFound(r.Client.Delete(ctx, asked)), errNotSignedYet)
 	}
 	if err != nil {
 		return fmt.Errorf("create a CertificateRequest: %w", err)
 	}
-	r.orders.Keep(client.ObjectKeyFromObject(u).String(), &order{request: asked, want: want, key: key, since: seen.now})
-	return errNotYet
+	r.pendingRequests.Keep(client.ObjectKeyFromObject(u).String(),
+		&pendingCertificateRequest{request: asked, want: want, key: key, since: seen.now})
+	return errNotSignedYet
 }
 
-// closeOrder deletes the user's CertificateRequest, if there is one.
-func (r *Reconciler) closeOrder(ctx context.Context, user string) error {
-	if o := r.orders.Of(user); o != nil {
+// deleteCertificateRequest deletes the user's CertificateRequest, if there is one.
+func (r *Reconciler) deleteCertificateRequest(ctx context.Context, user string) error {
+	if o := r.pendingRequests.Of(user); o != nil {
 		if err := r.Client.Delete(ctx, o.request); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete the CertificateRequest: %w", err)
 		}
-		r.orders.Forget(user)
+		r.pendingRequests.Forget(user)
 	}
 	return nil
 }

@@ -26,9 +26,9 @@ const (
 // errUnsigned says that cert-manager has to sign a certificate first.
 var errUnsigned = errors.New("the certificate has not been requested from cert-manager yet")
 
-// request describes the certificate that the user's spec asks for. The lifetime is at most that of the cluster's own
-// certificates.
-func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
+// wantedCertificate describes the certificate that the user's spec asks for. The lifetime is at most that of the
+// cluster's own certificates.
+func wantedCertificate(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 	r := pki.Request{CommonName: permissions.Name(u), Client: true, Lifetime: certs.CertificateLifetime(c)}
 	algorithm := certs.KeyAlgorithm(c)
 	r.Key.RSA = algorithm == v1alpha1.KeyRSA
@@ -50,27 +50,28 @@ func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 	return r
 }
 
-// pair returns the certificate and key for all of the user's Secrets: the existing pair if it is reusable, and
-// otherwise a new one. If no new one can be issued, problem says why, and pair is an existing one that the members
-// still accept, or empty.
-func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons.Problem, err error) {
-	want, has := request(u, o.cluster), o.storedPairs()
+// reuseOrIssueKeyPair returns the certificate and key for all of the user's Secrets: the existing pair if it is
+// reusable, and otherwise a new one. If no new one can be issued, problem says why, and pair is an existing one that
+// the members still accept, or empty.
+func (o observation) reuseOrIssueKeyPair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons.Problem, err error) {
+	want, has := wantedCertificate(u, o.cluster), o.storedKeyPairs()
 	for _, p := range append(has, o.signed) {
-		if o.isReusable(u, p, want) {
+		if o.isKeyPairReusable(u, p, want) {
 			return p, nil, nil
 		}
 	}
 	switch {
 	case o.clockSkewed && !certs.HasSource(o.cluster):
-		problem = new(noCertificate("no certificate is issued while the operator's clock differs from the API server's").
+		problem = new(noCertificateProblem(
+			"no certificate is issued while the operator's clock differs from the API server's").
 			Suggest(reasons.ClockSkew.Action))
 	case !o.confirmed:
-		return pair, nil, errUnconfirmed
+		return pair, nil, errSecretsNotReadLive
 	case len(o.clientCA.signer.Key) > 0:
 		pair, err = pki.Issue(o.clientCA.signer, want, o.now)
 		return pair, nil, err
 	case !certs.HasSource(o.cluster):
-		problem = new(noCertificate(fmt.Sprintf("the key of the client CA of EtcdCluster %s is lost",
+		problem = new(noCertificateProblem(fmt.Sprintf("the key of the client CA of EtcdCluster %s is lost",
 			certs.ClusterOfUser(u))).Then("The operator replaces the CA and then issues the certificate"))
 	case o.unsigned == nil && len(o.signed.Cert) == 0:
 		return pair, nil, errUnsigned
@@ -80,26 +81,26 @@ func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons
 		problem = new(reasons.WaitOn(v1alpha1.ReasonNoCertificate, fmt.Errorf("no new certificate was issued: %w", why)))
 	}
 	for _, p := range has {
-		if o.accepted(p) {
+		if o.membersAcceptCertificate(p) {
 			return p, problem, nil
 		}
 	}
 	return pair, problem, nil
 }
 
-// hasCertificate reports whether the Secrets hold a certificate that needs no renewal.
-func (o observation) hasCertificate(u *v1alpha1.EtcdUser) bool {
-	want := request(u, o.cluster)
+// hasCurrentCertificate reports whether the Secrets hold a certificate that needs no renewal.
+func (o observation) hasCurrentCertificate(u *v1alpha1.EtcdUser) bool {
+	want := wantedCertificate(u, o.cluster)
 	return o.clientCA != nil &&
-		slices.ContainsFunc(o.storedPairs(), func(p pki.Pair) bool { return o.isReusable(u, p, want) })
+		slices.ContainsFunc(o.storedKeyPairs(), func(p pki.Pair) bool { return o.isKeyPairReusable(u, p, want) })
 }
 
-// accepted reports whether the members accept the certificate now.
-func (o observation) accepted(p pki.Pair) bool {
+// membersAcceptCertificate reports whether the members accept the certificate now.
+func (o observation) membersAcceptCertificate(p pki.Pair) bool {
 	return o.clientCA.bundle.Verify(p.Cert, x509.ExtKeyUsageClientAuth, o.now) == nil
 }
 
-func (o observation) isReusable(u *v1alpha1.EtcdUser, p pki.Pair, want pki.Request) bool {
+func (o observation) isKeyPairReusable(u *v1alpha1.EtcdUser, p pki.Pair, want pki.Request) bool {
 	c, err := pki.ParsePair(p)
 	if err != nil || o.clientCA.signedBy.IssuerOf(p.Cert) == nil {
 		return false
@@ -125,9 +126,9 @@ func (o observation) renewAt(u *v1alpha1.EtcdUser, c *x509.Certificate) time.Tim
 	return at
 }
 
-// describeKeptLifetime returns a sentence for the status if a longer lifetime waits for the next renewal.
-func (o observation) describeKeptLifetime(u *v1alpha1.EtcdUser, c *x509.Certificate) string {
-	wanted := request(u, o.cluster).Lifetime
+// describePendingLifetime returns a sentence for the status if a longer lifetime waits for the next renewal.
+func (o observation) describePendingLifetime(u *v1alpha1.EtcdUser, c *x509.Certificate) string {
+	wanted := wantedCertificate(u, o.cluster).Lifetime
 	if certs.HasSource(o.cluster) || pki.HasLifetime(c.NotBefore, c.NotAfter, wanted) ||
 		!slices.ContainsFunc(o.clientCA.signedBy.Certificates(), func(ca *x509.Certificate) bool {
 			return c.NotAfter.Before(ca.NotAfter)
@@ -138,8 +139,8 @@ func (o observation) describeKeptLifetime(u *v1alpha1.EtcdUser, c *x509.Certific
 		v1alpha1.AnnotationRenewCertificates + " to the current time"
 }
 
-// ignoredRenewal returns a sentence to append to the status if the user's renewal annotation has no effect.
-func ignoredRenewal(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) string {
+// describeIgnoredRenewal returns a sentence to append to the status if the user's renewal annotation has no effect.
+func describeIgnoredRenewal(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) string {
 	const ignored = ". The annotation " + v1alpha1.AnnotationRenewCertificates + " is ignored"
 	asked := u.Annotations[v1alpha1.AnnotationRenewCertificates]
 	switch _, err := time.Parse(time.RFC3339, asked); {
@@ -154,21 +155,21 @@ func ignoredRenewal(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) string {
 	}
 }
 
-// storedPairs returns the certificates in the user's Secrets with their keys. The user can put anything there, so it
+// storedKeyPairs returns the certificates in the user's Secrets with their keys. The user can put anything there, so it
 // tries only one pair for each Secret in the spec. A certificate whose Secret holds no key is paired with the first key
 // that is in a Secret without a certificate.
-func (o observation) storedPairs() []pki.Pair {
+func (o observation) storedKeyPairs() []pki.Pair {
 	var separate []byte
 	for _, s := range o.wanted {
-		if separate == nil && keyOf(s, v1alpha1.ValueCertificate) == "" {
-			separate = o.value(s, v1alpha1.ValuePrivateKey, maxKey)
+		if separate == nil && dataKeyOf(s, v1alpha1.ValueCertificate) == "" {
+			separate = o.secretValue(s, v1alpha1.ValuePrivateKey, maxKey)
 		}
 	}
 	var pairs []pki.Pair
 	for _, s := range o.wanted {
-		p := pki.Pair{Cert: o.value(s, v1alpha1.ValueCertificate, maxChain), Key: separate}
-		if keyOf(s, v1alpha1.ValuePrivateKey) != "" {
-			p.Key = o.value(s, v1alpha1.ValuePrivateKey, maxKey)
+		p := pki.Pair{Cert: o.secretValue(s, v1alpha1.ValueCertificate, maxChain), Key: separate}
+		if dataKeyOf(s, v1alpha1.ValuePrivateKey) != "" {
+			p.Key = o.secretValue(s, v1alpha1.ValuePrivateKey, maxKey)
 		}
 		if _, err := pki.ParsePair(p); err == nil {
 			pairs = append(pairs, p)
@@ -177,11 +178,11 @@ func (o observation) storedPairs() []pki.Pair {
 	return pairs
 }
 
-// firstToExpire returns the certificate in the user's Secrets that expires first, or nil if there is none.
-func (o observation) firstToExpire() *x509.Certificate {
+// firstCertificateToExpire returns the certificate in the user's Secrets that expires first, or nil if there is none.
+func (o observation) firstCertificateToExpire() *x509.Certificate {
 	var first *x509.Certificate
 	for _, s := range o.wanted {
-		c, err := pki.ParseCertificate(o.value(s, v1alpha1.ValueCertificate, maxChain))
+		c, err := pki.ParseCertificate(o.secretValue(s, v1alpha1.ValueCertificate, maxChain))
 		if err == nil && (first == nil || c.NotAfter.Before(first.NotAfter)) {
 			first = c
 		}
@@ -189,11 +190,11 @@ func (o observation) firstToExpire() *x509.Certificate {
 	return first
 }
 
-// value returns the data that the existing Secret holds under the key that s assigns to value. The result is nil if the
-// data is missing or longer than limit.
-func (o observation) value(s v1alpha1.UserSecret, value v1alpha1.UserValue, limit int) []byte {
-	if has := o.secrets[s.Name]; has != nil && len(has.Data[keyOf(s, value)]) <= limit {
-		return has.Data[keyOf(s, value)]
+// secretValue returns the data that the existing Secret holds under the key that s assigns to value. The result is nil
+// if the data is missing or longer than limit.
+func (o observation) secretValue(s v1alpha1.UserSecret, value v1alpha1.UserValue, limit int) []byte {
+	if has := o.secrets[s.Name]; has != nil && len(has.Data[dataKeyOf(s, value)]) <= limit {
+		return has.Data[dataKeyOf(s, value)]
 	}
 	return nil
 }

@@ -56,12 +56,12 @@ type Reconciler struct {
 	Events  events.EventRecorder
 	Metrics *Metrics
 
-	woken  chan event.GenericEvent
-	shares shares
+	woken            chan event.GenericEvent
+	namespaceLimiter namespaceLimiter
 	// orders, backoffs and reconcilers hold the in-memory state of each EtcdUser, by "namespace/name".
-	orders      memory.PerObject[*order]
-	backoffs    memory.PerObject[backoff]
-	reconcilers memory.PerObject[*owned.Reconciler]
+	pendingRequests memory.PerObject[*pendingCertificateRequest]
+	backoffs        memory.PerObject[backoff]
+	reconcilers     memory.PerObject[*owned.Reconciler]
 }
 
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers,verbs=list;watch
@@ -70,7 +70,7 @@ type Reconciler struct {
 
 // Reconcile writes the Secrets of an EtcdUser, and reports whether they are up to date.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	leave := r.shares.enter(req.Namespace)
+	leave := r.namespaceLimiter.acquireSlot(req.Namespace)
 	if leave == nil {
 		return ctrl.Result{RequeueAfter: soon}, nil
 	}
@@ -84,7 +84,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.Metrics.forget(req.NamespacedName)
 		r.backoffs.Forget(req.String())
 		r.reconcilers.Forget(req.String())
-		return ctrl.Result{}, r.closeOrder(ctx, req.String())
+		return ctrl.Result{}, r.deleteCertificateRequest(ctx, req.String())
 	}
 	seen, err := r.observe(ctx, u)
 	if err != nil {
@@ -93,9 +93,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	seen.reconciler = cmp.Or(r.reconcilers.Of(req.String()), &owned.Reconciler{})
 	r.reconcilers.Keep(req.String(), seen.reconciler)
 	seen.reconciler.Begin(u, seen.now)
-	d := r.settle(ctx, u, &seen)
+	d := r.syncSecrets(ctx, u, &seen)
 	if overridden := seen.reconciler.Overridden(); overridden != "" && d.ready.Status == metav1.ConditionTrue {
-		d = d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten, overridden).Do(reasons.ExcludeSecretFromTool))
+		d = d.withNotReadyCondition(reasons.Wait(v1alpha1.ReasonSecretNotWritten, overridden).
+			Do(reasons.ExcludeSecretFromTool))
 	}
 	switch err := r.report(ctx, u, d, seen); {
 	case apierrors.IsConflict(err): // the cache is behind
@@ -106,26 +107,26 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: d.again}, nil
 }
 
-// settle decides from the cache. If Secrets need to change, it tries to write them, unless the backoff forbids that. It
-// returns the decision to report.
-func (r *Reconciler) settle(ctx context.Context, u *v1alpha1.EtcdUser, seen *observation) decision {
+// syncSecrets decides from the cache. If Secrets need to change, it tries to write them, unless the backoff forbids
+// that. It returns the decision to report.
+func (r *Reconciler) syncSecrets(ctx context.Context, u *v1alpha1.EtcdUser, seen *observation) decision {
 	key := client.ObjectKeyFromObject(u).String()
-	b := r.backoffs.Of(key).at(seen.now, seen.inputs(u))
+	b := r.backoffs.Of(key).resetIfStale(seen.now, seen.secretInputsFingerprint(u))
 	if b.isTooEarly(seen.now) {
 		return decision{again: b.next.Sub(seen.now)}
 	}
-	d, err := decide(u, *seen)
+	d, err := decideSecretsAndStatus(u, *seen)
 	if err == nil {
 		b.failed = false
 		r.backoffs.Keep(key, b)
 		return d
 	}
-	if errors.Is(err, errUnconfirmed) {
-		d, err = r.act(ctx, u, seen)
+	if errors.Is(err, errSecretsNotReadLive) {
+		d, err = r.decideLiveAndWriteSecrets(ctx, u, seen)
 	}
-	b = b.after(r.Now(), len(d.changes) > 0, err)
+	b = b.afterAttempt(r.Now(), len(d.changes) > 0, err)
 	r.backoffs.Keep(key, b)
-	if err != nil && !errors.Is(err, errNotYet) {
+	if err != nil && !errors.Is(err, errNotSignedYet) {
 		log.FromContext(ctx).Info("Cannot update the Secrets; retrying", "in", b.delay().String(), "cause", err.Error())
 	}
 	d = withAttemptResult(d, err, b)
@@ -134,25 +135,28 @@ func (r *Reconciler) settle(ctx context.Context, u *v1alpha1.EtcdUser, seen *obs
 	return d
 }
 
-// act decides again from the live Secrets, gets a certificate from cert-manager if necessary, and writes the Secrets.
-func (r *Reconciler) act(ctx context.Context, u *v1alpha1.EtcdUser, seen *observation) (decision, error) {
+// decideLiveAndWriteSecrets decides again from the live Secrets, gets a certificate from cert-manager if necessary, and
+// writes the Secrets.
+func (r *Reconciler) decideLiveAndWriteSecrets(
+	ctx context.Context, u *v1alpha1.EtcdUser, seen *observation,
+) (decision, error) {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	if err := r.confirm(ctx, u, seen); err != nil {
+	if err := r.readLiveSecrets(ctx, u, seen); err != nil {
 		return decision{}, err
 	}
-	d, err := decide(u, *seen)
+	d, err := decideSecretsAndStatus(u, *seen)
 	if errors.Is(err, errUnsigned) {
-		seen.signed, seen.unsigned = r.fromCertManager(ctx, u, *seen)
-		if errors.Is(seen.unsigned, errNotYet) {
+		seen.signed, seen.unsigned = r.issueWithCertManager(ctx, u, *seen)
+		if errors.Is(seen.unsigned, errNotSignedYet) {
 			return d, seen.unsigned
 		}
-		d, err = decide(u, *seen)
+		d, err = decideSecretsAndStatus(u, *seen)
 	}
 	if err != nil {
 		return d, err
 	}
-	return d, r.write(ctx, d, *seen)
+	return d, r.writeSecrets(ctx, d, *seen)
 }
 
 // observe reads what a decision needs, all from caches.

@@ -22,8 +22,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/owned"
 )
 
-// errUnconfirmed says that the cache shows work to do, which is decided only from the live Secrets.
-var errUnconfirmed = errors.New("the Secrets have not been read from the API server yet")
+// errSecretsNotReadLive means that the cached Secrets seem to need a change, so the caller must read them from the API
+// server and decide again.
+var errSecretsNotReadLive = errors.New("the Secrets have not been read from the API server yet")
 
 // observation is everything that was read to decide about an EtcdUser: its cluster, the client CA and its Secrets.
 type observation struct {
@@ -59,7 +60,7 @@ type decision struct {
 	// problem is why the user is not ready; zero if that never requires action.
 	problem reasons.Problem
 	// changes are the Secrets to write, and unwanted those to delete afterwards.
-	changes  []change
+	changes  []secretChange
 	unwanted []*corev1.Secret
 	// certificate is the certificate for the Secrets. issuer identifies its CA and the CA bundle, for status.issuer.id.
 	certificate *x509.Certificate
@@ -68,65 +69,67 @@ type decision struct {
 	again time.Duration
 }
 
-// refusal returns a decision that reports the problem and leaves all Secrets unchanged. Their clients keep access until
-// the certificate expires.
-func refusal(p reasons.Problem) decision { return decision{again: retry}.notReady(p) }
+// notReadyDecision returns a decision that reports the problem and leaves all Secrets unchanged. Their clients keep
+// access until the certificate expires.
+func notReadyDecision(p reasons.Problem) decision {
+	return decision{again: retry}.withNotReadyCondition(p)
+}
 
-// notReady makes the problem the reason of the Ready condition.
-func (d decision) notReady(p reasons.Problem) decision {
+// withNotReadyCondition makes the problem the reason of the Ready condition.
+func (d decision) withNotReadyCondition(p reasons.Problem) decision {
 	d.ready = metav1.Condition{Status: metav1.ConditionFalse, Reason: p.Reason, Message: p.Brief().Text()}
 	d.problem = p
 	return d
 }
 
-// noCertificate is the problem of a user for which no certificate can be issued.
-func noCertificate(why string) reasons.Problem {
+// noCertificateProblem is the problem of a user for which no certificate can be issued.
+func noCertificateProblem(why string) reasons.Problem {
 	return reasons.Wait(v1alpha1.ReasonNoCertificate, why)
 }
 
-// decide says which Secrets to write, and what the status says. Invariant: nothing is issued before the user is set up
-// in etcd (its grant), or for more than spec.access of the EtcdCluster permits.
-func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
-	if d, refused := refused(u, seen); refused {
+// decideSecretsAndStatus says which Secrets to write, and what the status says. Invariant: nothing is issued before the
+// user is set up in etcd (its grant), or for more than spec.access of the EtcdCluster permits.
+func decideSecretsAndStatus(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
+	if d, refused := decideIfUserRefused(u, seen); refused {
 		return d, nil
 	}
-	if d, waits := waiting(u, seen); waits {
+	if d, waits := decideIfWaitingForCluster(u, seen); waits {
 		if d.ready.Reason == "" {
-			d = overdue(u, seen.now)
+			d = reportIfCertificateOverdue(u, seen.now)
 		}
 		return d, nil
 	}
-	pair, problem, err := seen.pair(u)
+	pair, problem, err := seen.reuseOrIssueKeyPair(u)
 	if err != nil || len(pair.Cert) == 0 {
-		return refusal(ptr.Deref(problem, noCertificate(""))), err
+		return notReadyDecision(ptr.Deref(problem, noCertificateProblem(""))), err
 	}
 	certificate, err := pki.ParseCertificate(pair.Cert)
 	if err != nil {
 		return decision{}, fmt.Errorf("read the certificate: %w", err)
 	}
 	d := grantedDecision(u, seen.cluster)
-	d.ready.Message = reasons.Join(d.ready.Message, seen.describeKeptLifetime(u, certificate))
+	d.ready.Message = reasons.Join(d.ready.Message, seen.describePendingLifetime(u, certificate))
 	d.again = max(soon, seen.renewAt(u, certificate).Sub(seen.now))
 	if problem != nil && certs.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
-		d = d.notReady(*problem)
+		d = d.withNotReadyCondition(*problem)
 	}
 	if problem != nil || seen.grant.Kept || seen.clockSkewed {
 		d.again = retry
 	}
-	d.certificate, d.issuer = certificate, seen.clientCA.id(pair)
-	values := seen.clientCA.values(pair, seen.cluster)
+	d.certificate, d.issuer = certificate, seen.clientCA.issuerID(pair)
+	values := seen.clientCA.secretValues(pair, seen.cluster)
 	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] =
 		[]byte(seen.grant.UserName), []byte(seen.grant.Password)
-	d.changes, d.unwanted = seen.changes(u, values), seen.unwanted()
+	d.changes, d.unwanted = seen.secretChanges(u, values), seen.unwantedSecrets()
 	if len(d.changes)+len(d.unwanted) > 0 && !seen.confirmed {
-		return decision{}, errUnconfirmed
+		return decision{}, errSecretsNotReadLive
 	}
 	return d, nil
 }
 
-// overdue returns the decision for a wait that is normally too short to report. The status stays unchanged until a
-// certificate has been due for longer than retry, and then reports the problem.
-func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
+// reportIfCertificateOverdue returns the decision for a wait that is normally too short to report. The status stays
+// unchanged until a certificate has been due for longer than retry, and then reports the problem.
+func reportIfCertificateOverdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 	due := u.Status.CertificateRenewal
 	if u.Status.CertificateExpires == nil {
 		due = &u.CreationTimestamp
@@ -134,23 +137,24 @@ func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 	if due.IsZero() || now.Before(due.Add(retry)) {
 		return decision{again: retry}
 	}
-	return refusal(noCertificate(fmt.Sprintf("a certificate is due, but EtcdCluster %s has not published its client "+
-		"CA or set up this user", certs.ClusterOfUser(u))).Suggest(reasons.AskClusterOwner))
+	return notReadyDecision(noCertificateProblem(
+		fmt.Sprintf("a certificate is due, but EtcdCluster %s has not published its client "+
+			"CA or set up this user", certs.ClusterOfUser(u))).Suggest(reasons.AskClusterOwner))
 }
 
-// refused reports whether the user gets no certificate until an administrator makes a change, and returns the decision
-// that says why.
-func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
+// decideIfUserRefused reports whether the user gets no certificate until an administrator makes a change, and returns
+// the decision that says why.
+func decideIfUserRefused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	c, r := seen.cluster, permissions.Refuse(seen.cluster, u)
 	switch {
-	case !permissions.AllowanceOf(c, u.Namespace).Empty() && noCA(c) != nil:
-		return refusal(*noCA(c)), true
+	case !permissions.AllowanceOf(c, u.Namespace).Empty() && whyNoCACanSign(c) != nil:
+		return notReadyDecision(*whyNoCACanSign(c)), true
 	case r != nil && (seen.grant == nil || !seen.grant.Kept || !permissions.Effective(c, u).HasPermissions()):
-		return refusal(*r), true
+		return notReadyDecision(*r), true
 	case seen.clientCA != nil && seen.clientCA.shared:
-		return refusal(sharedCA(c)), true
+		return notReadyDecision(sharedCAProblem(c)), true
 	case seen.grant != nil && seen.grant.Taken:
-		return refusal(reasons.Wait(v1alpha1.ReasonUserExists,
+		return notReadyDecision(reasons.Wait(v1alpha1.ReasonUserExists,
 			"etcd has a user "+seen.grant.UserName+" that the operator did not create and will not change").
 			Suggest(reasons.RenameUser.With(seen.grant.UserName))), true
 	default:
@@ -158,9 +162,9 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	}
 }
 
-// waiting reports whether the user must wait for its cluster, and returns the decision for that wait. Each of these
-// waits is resolved by an event.
-func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
+// decideIfWaitingForCluster reports whether the user must wait for its cluster, and returns the decision for that wait.
+// Each of these waits is resolved by an event.
+func decideIfWaitingForCluster(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	c, cluster := seen.cluster, "EtcdCluster "+certs.ClusterOfUser(u).String()
 	was := ptr.Deref(meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
 	ready := metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStarting}
@@ -176,13 +180,13 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 			(seen.grant.Signer != "" && seen.grant.Signer != seen.clientCA.signedBy.Hash())
 	case ptr.Deref(c.Spec.Hibernated, false):
 		d := grantedDecision(u, c)
-		if d.ready.Status == metav1.ConditionTrue && !seen.hasCertificate(u) {
+		if d.ready.Status == metav1.ConditionTrue && !seen.hasCurrentCertificate(u) {
 			d.ready.Message += ". The user's Secrets are written then"
 		}
 		return d, true
 	case seen.held == "":
 		return decision{}, true // the answer comes in a moment
-	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCertificate(u):
+	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCurrentCertificate(u):
 		return decision{}, true // an earlier operator issued it
 	default:
 		ready.Message = "the user is waiting for " + cluster + ": " + seen.held
@@ -190,32 +194,34 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	return decision{ready: ready}, true
 }
 
-// noCA says why no CA can sign for the users of the cluster; nil if one can.
-func noCA(c *v1alpha1.EtcdCluster) *reasons.Problem {
+// whyNoCACanSign says why no CA can sign for the users of the cluster; nil if one can.
+func whyNoCACanSign(c *v1alpha1.EtcdCluster) *reasons.Problem {
 	switch mode := metadata.TLSMode(c); {
 	case mode == v1alpha1.TLSDisabled:
-		return new(noCertificate(fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: anyone who can connect has full access, "+
-			"without an EtcdUser", c.Namespace, c.Name, mode)))
+		return new(noCertificateProblem(
+			fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: anyone who can connect has full access, "+
+				"without an EtcdUser", c.Namespace, c.Name, mode)))
 	case mode == v1alpha1.TLSSecrets:
-		return new(noCertificate(fmt.Sprintf("the CA of EtcdCluster %s/%s is not managed by the operator (tls.mode %s)",
-			c.Namespace, c.Name, mode)).Suggest(reasons.RequestCertificateElsewhere))
+		return new(noCertificateProblem(
+			fmt.Sprintf("the CA of EtcdCluster %s/%s is not managed by the operator (tls.mode %s)",
+				c.Namespace, c.Name, mode)).Suggest(reasons.RequestCertificateElsewhere))
 	case mode == v1alpha1.TLSCertManager && c.Spec.TLS.CertManager != nil &&
 		strings.HasSuffix(ptr.Deref(c.Spec.TLS.CertManager.ClientIssuer.Kind, ""), "ClusterIssuer"):
-		return new(sharedCA(c))
+		return new(sharedCAProblem(c))
 	default:
 		return nil
 	}
 }
 
-func sharedCA(c *v1alpha1.EtcdCluster) reasons.Problem {
-	return noCertificate(fmt.Sprintf("the client CA of EtcdCluster %s/%s is shared, so a certificate would grant "+
+func sharedCAProblem(c *v1alpha1.EtcdCluster) reasons.Problem {
+	return noCertificateProblem(fmt.Sprintf("the client CA of EtcdCluster %s/%s is shared, so a certificate would grant "+
 		"access beyond this cluster", c.Namespace, c.Name)).Suggest(reasons.DedicateIssuer)
 }
 
 // grantedDecision is the decision for a user whose Secrets are written.
 func grantedDecision(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) decision {
 	if r := permissions.Refuse(c, u); r != nil {
-		return decision{}.notReady(*r)
+		return decision{}.withNotReadyCondition(*r)
 	}
 	if ptr.Deref(c.Spec.Hibernated, false) {
 		// Like the cluster and its archive, the user is as specified, so a pipeline that waits for Ready continues.
@@ -231,6 +237,6 @@ func grantedDecision(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) decision {
 	}
 	return decision{ready: metav1.Condition{
 		Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAccessGiven,
-		Message: "up to date: Secret " + strings.Join(names, ", ") + ignoredRenewal(u, c),
+		Message: "up to date: Secret " + strings.Join(names, ", ") + describeIgnoredRenewal(u, c),
 	}}
 }

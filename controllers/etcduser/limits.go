@@ -11,8 +11,8 @@ import (
 const (
 	// freeAttempts is how many attempts in a row to write a user's Secrets may run without a delay.
 	freeAttempts = 3
-	// calm is how long the Secrets must stay as written, beyond the delay, for the backoff to end. The shortest
-	// certificates are renewed every 40 s.
+	// calm is how long a user's Secrets must need no further write, after the retry delay has passed, before the backoff
+	// is reset. The shortest certificates are renewed every 40 s.
 	calm = 15 * time.Second
 	// contested is the number of writes in one backoff that shows that something else keeps changing the Secrets.
 	contested = 6
@@ -21,15 +21,15 @@ const (
 // backoff spaces out the attempts to write a user's Secrets. Successful attempts count too, because a tool that undoes
 // every write would otherwise cause an endless loop. The zero value allows an attempt.
 type backoff struct {
-	// inputs identifies what was to be written. Anything new is attempted at once.
+	// inputs is a fingerprint of what the Secrets were to contain. When the fingerprint changes, the backoff is reset.
 	inputs           string
 	attempts, writes int
 	failed           bool
 	next             time.Time
 }
 
-// inputs identifies everything that determines the content of the user's Secrets, apart from the time.
-func (o observation) inputs(u *v1alpha1.EtcdUser) string {
+// secretInputsFingerprint identifies everything that determines the content of the user's Secrets, apart from the time.
+func (o observation) secretInputsFingerprint(u *v1alpha1.EtcdUser) string {
 	text := fmt.Sprintln(u.UID, u.Generation, u.Annotations[v1alpha1.AnnotationRenewCertificates])
 	if c := o.cluster; c != nil {
 		text += fmt.Sprintln(c.UID, c.Generation, c.Annotations[v1alpha1.AnnotationRenewCertificates], c.Status.Endpoints,
@@ -44,9 +44,9 @@ func (o observation) inputs(u *v1alpha1.EtcdUser) string {
 	return text
 }
 
-// at returns the backoff that applies now. It starts over if the inputs have changed, or if the last attempt succeeded
-// and no other was needed for a while.
-func (b backoff) at(now time.Time, inputs string) backoff {
+// resetIfStale returns the backoff that applies now. It starts over if the inputs have changed, or if the last attempt
+// succeeded and no other was needed for a while.
+func (b backoff) resetIfStale(now time.Time, inputs string) backoff {
 	if b.inputs != inputs || (!b.failed && now.After(b.next.Add(calm))) {
 		return backoff{inputs: inputs}
 	}
@@ -64,8 +64,8 @@ func (b backoff) delay() time.Duration {
 	return min(retry, soon<<min(doublings, max(0, b.attempts-freeAttempts)))
 }
 
-// after returns the backoff after one more attempt, which ended now.
-func (b backoff) after(now time.Time, wrote bool, err error) backoff {
+// afterAttempt returns the backoff after one more attempt, which ended now.
+func (b backoff) afterAttempt(now time.Time, wrote bool, err error) backoff {
 	b.attempts++
 	b.failed = err != nil
 	if wrote && !b.failed {
@@ -84,25 +84,25 @@ const (
 	stalled = 500 * time.Millisecond
 )
 
-// shares limits the concurrent reconciles of each namespace. The zero value is ready for use.
-type shares struct {
+// namespaceLimiter limits the concurrent reconciles of each namespace. The zero value is ready for use.
+type namespaceLimiter struct {
 	mu          sync.Mutex
-	byNamespace map[string]*share
+	byNamespace map[string]*namespaceSlots
 }
 
-type share struct {
+type namespaceSlots struct {
 	slots chan struct{}
 	// callers is the number of reconciles that hold or wait for a slot. moved is when a reconcile last got a slot.
 	callers int
 	moved   time.Time
 }
 
-// enter waits for one of the namespace's worker slots, and returns the function that frees it. It returns nil if no
-// reconcile has been given a slot for the duration stalled. This is about the workers' real time, so it does not use
-// the reconciler's clock.
-func (s *shares) enter(namespace string) (leave func()) {
-	own, moved := s.change(namespace, func(own *share) { own.callers++ })
-	depart := func() { s.change(namespace, func(own *share) { own.callers-- }) }
+// acquireSlot waits for one of the namespace's worker slots, and returns the function that frees it. It returns nil if
+// no reconcile has been given a slot for the duration stalled. That duration is the workers' real time, so it is not
+// measured with the reconciler's clock.
+func (s *namespaceLimiter) acquireSlot(namespace string) (leave func()) {
+	own, moved := s.updateSlots(namespace, func(own *namespaceSlots) { own.callers++ })
+	depart := func() { s.updateSlots(namespace, func(own *namespaceSlots) { own.callers-- }) }
 	select {
 	case own.slots <- struct{}{}:
 	default:
@@ -113,22 +113,25 @@ func (s *shares) enter(namespace string) (leave func()) {
 			return nil
 		}
 	}
-	s.change(namespace, func(own *share) { own.moved = time.Now() })
+	s.updateSlots(namespace, func(own *namespaceSlots) { own.moved = time.Now() })
 	return func() {
 		<-own.slots
 		depart()
 	}
 }
 
-// change changes the share of a namespace, which exists only while it has callers.
-func (s *shares) change(namespace string, change func(*share)) (own *share, moved time.Time) {
+// updateSlots calls change on a namespace's worker slots, under the lock. The slots exist only while a reconcile holds
+// or waits for one.
+func (s *namespaceLimiter) updateSlots(
+	namespace string, change func(*namespaceSlots),
+) (own *namespaceSlots, moved time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byNamespace == nil {
-		s.byNamespace = map[string]*share{}
+		s.byNamespace = map[string]*namespaceSlots{}
 	}
 	if own = s.byNamespace[namespace]; own == nil {
-		own = &share{slots: make(chan struct{}, namespaceWorkers), moved: time.Now()}
+		own = &namespaceSlots{slots: make(chan struct{}, namespaceWorkers), moved: time.Now()}
 		s.byNamespace[namespace] = own
 	}
 	change(own)

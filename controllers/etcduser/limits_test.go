@@ -122,11 +122,11 @@ func rejecting(name string) func(*corev1.Secret) error {
 func TestSecret_LabelsRestoredWithoutReissue(t *testing.T) {
 	t.Parallel()
 	o := served(t).run()
-	before, s := o.pair(), o.secret("dns-etcd")
+	before, s := o.reuseOrIssueKeyPair(), o.secret("dns-etcd")
 	s.Labels[metadata.ManagedByLabel] = "Helm"
-	o.put(s)
+	o.writeSecret(s)
 	o.pass()
-	if !hasOwnLabels(o.secret("dns-etcd")) || string(o.pair().Cert) != string(before.Cert) {
+	if !hasOwnLabels(o.secret("dns-etcd")) || string(o.reuseOrIssueKeyPair().Cert) != string(before.Cert) {
 		t.Errorf("the Secret has the labels %v, or another certificate", o.secret("dns-etcd").Labels)
 	}
 	o.says(v1alpha1.ConditionReady, "True AccessGiven")
@@ -143,9 +143,9 @@ func TestSecret_MutatingPolicy(t *testing.T) {
 	}
 	o.says(v1alpha1.ConditionActionRequired, "True SecretNotWritten: an admission policy or webhook overrides "+
 		"metadata.labels.app.kubernetes.io/managed-by on Secret dns-etcd")
-	before := o.pair()
+	before := o.reuseOrIssueKeyPair()
 	o.now = o.now.Add(300 * day)
-	if o.pass(); string(o.pair().Cert) == string(before.Cert) {
+	if o.pass(); string(o.reuseOrIssueKeyPair().Cert) == string(before.Cert) {
 		t.Error("the certificate was not renewed")
 	}
 }
@@ -154,7 +154,7 @@ func TestSecret_OfDeletedUserIsReported(t *testing.T) {
 	t.Parallel()
 	former := user("web", "dns")
 	former.UID = "uid-former"
-	stays := render(former, certs.UserSecrets(former)[0], nil, nil)
+	stays := renderSecret(former, certs.UserSecrets(former)[0], nil, nil)
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns"), stays).run()
 	o.flood(10 * time.Second)
 	o.says(v1alpha1.ConditionReady, "False SecretNotWritten: Secret dns-etcd belongs to a deleted EtcdUser")
@@ -180,7 +180,7 @@ func TestReconcile_RetriesWithBackoff(t *testing.T) {
 	o.admit = rejecting("dns-etcd")
 	u := o.get()
 	u.Generation, u.Spec.Secrets = u.Generation+1, []v1alpha1.UserSecret{{Name: "other"}}
-	o.put(u)
+	o.writeSecret(u)
 	o.pass()
 	o.says(v1alpha1.ConditionReady, "True AccessGiven: Secret other")
 }
@@ -221,11 +221,11 @@ func TestRenewal_BlockedSecretDoesNotBlockOthers(t *testing.T) {
 	o := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Secrets = []v1alpha1.UserSecret{{Name: "blocked"}, {Name: "dns-etcd"}}
 	}).run()
-	before := pkitest.Certificate(t, o.pair())
+	before := pkitest.Certificate(t, o.reuseOrIssueKeyPair())
 	o.admit, o.now = rejecting("blocked"), o.now.Add(300*day)
 	o.pass()
-	renewed := o.pair()
-	if o.flood(10 * time.Second); pkitest.Certificate(t, renewed).Equal(before) || string(o.pair().Cert) != string(renewed.Cert) {
+	renewed := o.reuseOrIssueKeyPair()
+	if o.flood(10 * time.Second); pkitest.Certificate(t, renewed).Equal(before) || string(o.reuseOrIssueKeyPair().Cert) != string(renewed.Cert) {
 		t.Error("the other Secret was not renewed exactly once")
 	}
 	if got := o.get().Status.CertificateExpires; !got.Time.Equal(before.NotAfter) {
@@ -240,14 +240,16 @@ func TestReconcile_WorkDoesNotGrowWithSecretSize(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	work := func() float64 { return testing.AllocsPerRun(3, func() { seen.storedPairs(); seen.firstToExpire() }) }
-	usual, s, good := work(), seen.secrets["dns-etcd"], w.pair()
+	work := func() float64 {
+		return testing.AllocsPerRun(3, func() { seen.storedKeyPairs(); seen.firstCertificateToExpire() })
+	}
+	usual, s, good := work(), seen.secrets["dns-etcd"], w.reuseOrIssueKeyPair()
 	ca := pkitest.CA(t, "any", w.now)
 	for i := range 200 {
 		p := pkitest.Issue(t, ca, pki.Request{CommonName: "x", Client: true, Lifetime: time.Hour}, w.now)
 		s.Data[fmt.Sprint("c", i)], s.Data[fmt.Sprint("k", i)] = p.Cert, p.Key
 	}
-	if got := work(); got > 1.5*usual || len(seen.storedPairs()) != 1 {
+	if got := work(); got > 1.5*usual || len(seen.storedKeyPairs()) != 1 {
 		t.Errorf("200 more pairs cost %.0f allocations instead of %.0f, or hide the user's own", got, usual)
 	}
 	s.Data["tls.crt"], s.Data["tls.key"] = slices.Repeat(good.Cert, 700), slices.Repeat(good.Key, 2000)
@@ -259,21 +261,21 @@ func TestReconcile_WorkDoesNotGrowWithSecretSize(t *testing.T) {
 func TestShares_StalledNamespaceLeavesWorkersToOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var s shares
+		var s namespaceLimiter
 		var busy []func()
 		for range namespaceWorkers {
-			busy = append(busy, s.enter("broken"))
+			busy = append(busy, s.acquireSlot("broken"))
 		}
 		time.AfterFunc(stalled/2, busy[0])
-		if busy[0] = s.enter("broken"); busy[0] == nil {
+		if busy[0] = s.acquireSlot("broken"); busy[0] == nil {
 			t.Fatal("a namespace that makes progress was postponed")
 		}
 		time.Sleep(stalled)
 		began := time.Now()
-		if s.enter("broken") != nil {
+		if s.acquireSlot("broken") != nil {
 			t.Error("a stalled namespace got another worker")
 		}
-		if s.enter("healthy")(); time.Since(began) > 0 {
+		if s.acquireSlot("healthy")(); time.Since(began) > 0 {
 			t.Errorf("the workers waited for %s", time.Since(began))
 		}
 		for _, leave := range busy {

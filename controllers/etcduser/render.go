@@ -13,12 +13,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 )
 
-// maxDeletions is how many Secrets one reconcile deletes. A spec has no more, but anyone who can write Secrets can name
-// the EtcdUser as their owner.
+// maxDeletions is how many Secrets one reconcile deletes. An EtcdUser's spec cannot list more Secrets than that, but
+// anyone who can write Secrets can name the EtcdUser as their owner.
 const maxDeletions = 8
 
-// change is a Secret that has to be written.
-type change struct {
+// secretChange is a Secret that has to be written.
+type secretChange struct {
 	// has is the existing Secret, and wanted the Secret to write. has is nil if the Secret does not exist, or belongs to
 	// something else.
 	has, wanted *corev1.Secret
@@ -30,22 +30,22 @@ type change struct {
 	taken error
 }
 
-// changes returns the Secrets that differ from the spec.
-func (o observation) changes(u *v1alpha1.EtcdUser, values map[v1alpha1.UserValue][]byte) []change {
-	var list []change
+// secretChanges returns the Secrets that differ from the spec.
+func (o observation) secretChanges(u *v1alpha1.EtcdUser, values map[v1alpha1.UserValue][]byte) []secretChange {
+	var list []secretChange
 	for _, spec := range o.wanted {
 		has := o.secrets[spec.Name]
-		if wanted := render(u, spec, has, values); has == nil || o.reconciler.Needs(has, wanted) {
-			half := (keyOf(spec, v1alpha1.ValueCertificate) == "") != (keyOf(spec, v1alpha1.ValuePrivateKey) == "")
-			list = append(list, change{has: has, wanted: wanted, half: half, taken: o.taken[spec.Name],
-				render: func(has *corev1.Secret) *corev1.Secret { return render(u, spec, has, values) }})
+		if wanted := renderSecret(u, spec, has, values); has == nil || o.reconciler.Needs(has, wanted) {
+			half := (dataKeyOf(spec, v1alpha1.ValueCertificate) == "") != (dataKeyOf(spec, v1alpha1.ValuePrivateKey) == "")
+			list = append(list, secretChange{has: has, wanted: wanted, half: half, taken: o.taken[spec.Name],
+				render: func(has *corev1.Secret) *corev1.Secret { return renderSecret(u, spec, has, values) }})
 		}
 	}
 	return list
 }
 
-// unwanted returns Secrets of the user that the spec no longer lists.
-func (o observation) unwanted() []*corev1.Secret {
+// unwantedSecrets returns Secrets of the user that the spec no longer lists.
+func (o observation) unwantedSecrets() []*corev1.Secret {
 	var list []*corev1.Secret
 	for _, name := range slices.Sorted(maps.Keys(o.secrets)) {
 		listed := slices.ContainsFunc(o.wanted, func(s v1alpha1.UserSecret) bool { return s.Name == name })
@@ -56,8 +56,8 @@ func (o observation) unwanted() []*corev1.Secret {
 	return list
 }
 
-// keyOf returns the first key of the Secret that holds the value, or "" if none does.
-func keyOf(s v1alpha1.UserSecret, value v1alpha1.UserValue) string {
+// dataKeyOf returns the first key of the Secret that holds the value, or "" if none does.
+func dataKeyOf(s v1alpha1.UserSecret, value v1alpha1.UserValue) string {
 	for _, key := range slices.Sorted(maps.Keys(s.Data)) {
 		if s.Data[key] == value {
 			return key
@@ -66,9 +66,9 @@ func keyOf(s v1alpha1.UserSecret, value v1alpha1.UserValue) string {
 	return ""
 }
 
-// render returns the Secret that spec describes. It keeps the labels and annotations that others have added to the
-// existing Secret has, which may be nil.
-func render(
+// renderSecret returns the Secret that spec describes. It keeps the labels and annotations that others have added to
+// the existing Secret has, which may be nil.
+func renderSecret(
 	u *v1alpha1.EtcdUser, spec v1alpha1.UserSecret, has *corev1.Secret, values map[v1alpha1.UserValue][]byte,
 ) *corev1.Secret {
 	s := &corev1.Secret{
@@ -87,7 +87,7 @@ func render(
 	s.Annotations = replaceEntries(s.Annotations, annotations+","+certs.AnnotationAppliedMetadata, spec.Annotations)
 	maps.Copy(s.Labels, ownLabels())
 	if len(spec.Labels)+len(spec.Annotations) > 0 {
-		s.Annotations[certs.AnnotationAppliedMetadata] = keyList(spec.Labels) + ";" + keyList(spec.Annotations)
+		s.Annotations[certs.AnnotationAppliedMetadata] = joinSortedKeys(spec.Labels) + ";" + joinSortedKeys(spec.Annotations)
 	}
 	for key, value := range spec.Data {
 		s.Data[key] = values[value]
@@ -107,4 +107,6 @@ func replaceEntries(m map[string]string, former string, wanted map[string]string
 	return m
 }
 
-func keyList(m map[string]string) string { return strings.Join(slices.Sorted(maps.Keys(m)), ",") }
+func joinSortedKeys(m map[string]string) string {
+	return strings.Join(slices.Sorted(maps.Keys(m)), ",")
+}

@@ -15,7 +15,7 @@ import (
 // Invariant: these are all users that have a certificate and any permission, even if they request more.
 func Of(ctx context.Context, cached client.Reader, c *v1alpha1.EtcdCluster) ([]state.User, error) {
 	all, err := access.UsersOf(ctx, cached, client.ObjectKeyFromObject(c))
-	if err != nil || noCA(c) != nil {
+	if err != nil || whyNoCACanSign(c) != nil {
 		return nil, err
 	}
 	enforced := permissions.WantsAuthentication(c) || permissions.HasAuthentication(c)

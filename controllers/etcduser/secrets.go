@@ -27,21 +27,21 @@ func ownLabels() map[string]string {
 	}
 }
 
-// foreignError says that a Secret with the wanted name was not created for this EtcdUser.
-type foreignError struct{ name string }
+// foreignSecretError says that a Secret with the wanted name was not created for this EtcdUser.
+type foreignSecretError struct{ name string }
 
-func (e *foreignError) Error() string { return e.problem().Text() }
+func (e *foreignSecretError) Error() string { return e.problem().Text() }
 
-func (e *foreignError) problem() reasons.Problem {
+func (e *foreignSecretError) problem() reasons.Problem {
 	return reasons.Wait(v1alpha1.ReasonOwnershipConflict,
 		"Secret "+e.name+" does not belong to this EtcdUser, so the operator leaves it unchanged").About(e.name).
 		Suggest(reasons.RenameSecret)
 }
 
-// confirm reads the wanted Secrets from the API server. The cache may be behind, and it has neither the Secrets of
-// others nor those whose labels were changed.
+// readLiveSecrets reads the wanted Secrets from the API server. The cache may be behind, and it has neither the Secrets
+// of others nor those whose labels were changed.
 // Invariant: a Secret that was not created for an EtcdUser is never changed.
-func (r *Reconciler) confirm(ctx context.Context, u *v1alpha1.EtcdUser, seen *observation) error {
+func (r *Reconciler) readLiveSecrets(ctx context.Context, u *v1alpha1.EtcdUser, seen *observation) error {
 	seen.confirmed, seen.taken = true, map[string]error{}
 	for _, wanted := range seen.wanted {
 		s := &corev1.Secret{}
@@ -58,7 +58,7 @@ func (r *Reconciler) confirm(ctx context.Context, u *v1alpha1.EtcdUser, seen *ob
 			seen.taken[s.Name] = fmt.Errorf("the Secret %s belongs to a deleted EtcdUser of the same name, and "+
 				"Kubernetes has not deleted it yet", s.Name)
 		default:
-			seen.taken[s.Name] = &foreignError{name: s.Name}
+			seen.taken[s.Name] = &foreignSecretError{name: s.Name}
 		}
 	}
 	return nil
@@ -75,16 +75,16 @@ func hasOwnLabels(s *corev1.Secret) bool {
 	return true
 }
 
-// write carries out the decision, and records the written Secrets in the observation. A Secret that cannot be written
-// does not block the others, unless the certificate and its key are split between them.
-func (r *Reconciler) write(ctx context.Context, d decision, seen observation) error {
-	split := r.dryRunSplitPair(ctx, d.changes)
+// writeSecrets carries out the decision, and records the written Secrets in the observation. A Secret that cannot be
+// written does not block the others, unless the certificate and its key are split between them.
+func (r *Reconciler) writeSecrets(ctx context.Context, d decision, seen observation) error {
+	split := r.dryRunSplitKeyPair(ctx, d.changes)
 	problems := []error{split}
 	for _, c := range d.changes {
 		if c.half && split != nil {
 			continue
 		}
-		if err := r.put(ctx, c); err != nil {
+		if err := r.writeSecret(ctx, c); err != nil {
 			problems = append(problems, err)
 			continue
 		}
@@ -95,17 +95,17 @@ func (r *Reconciler) write(ctx context.Context, d decision, seen observation) er
 		return err
 	}
 	for _, s := range d.unwanted {
-		if err := r.remove(ctx, s); err != nil {
+		if err := r.deleteSecret(ctx, s); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// dryRunSplitPair checks with dry runs that all Secrets with only the certificate or only the key can be written.
+// dryRunSplitKeyPair checks with dry runs that all Secrets with only the certificate or only the key can be written.
 // Writing just some of them would replace a working pair with one that does not match.
-func (r *Reconciler) dryRunSplitPair(ctx context.Context, changes []change) error {
-	halves := slices.DeleteFunc(slices.Clone(changes), func(c change) bool { return !c.half })
+func (r *Reconciler) dryRunSplitKeyPair(ctx context.Context, changes []secretChange) error {
+	halves := slices.DeleteFunc(slices.Clone(changes), func(c secretChange) bool { return !c.half })
 	if len(halves) < 2 {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (r *Reconciler) dryRunSplitPair(ctx context.Context, changes []change) erro
 		case c.has.Type == c.wanted.Type:
 			err = wrapWriteError(c.wanted, r.Client.Update(ctx, c.wanted.DeepCopy(), client.DryRunAll))
 		default:
-			err = r.dryRunReplacement(ctx, c.wanted)
+			err = r.dryRunReplacementSecret(ctx, c.wanted)
 		}
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func (r *Reconciler) dryRunSplitPair(ctx context.Context, changes []change) erro
 	return nil
 }
 
-func (r *Reconciler) put(ctx context.Context, c change) error {
+func (r *Reconciler) writeSecret(ctx context.Context, c secretChange) error {
 	switch {
 	case c.taken != nil:
 		return c.taken
@@ -135,19 +135,20 @@ func (r *Reconciler) put(ctx context.Context, c change) error {
 	case c.has.Type == c.wanted.Type:
 		return wrapWriteError(c.wanted, r.Client.Update(ctx, c.wanted))
 	default: // the type of a Secret is immutable
-		if err := r.dryRunReplacement(ctx, c.wanted); err != nil {
+		if err := r.dryRunReplacementSecret(ctx, c.wanted); err != nil {
 			return err
 		}
-		if err := r.remove(ctx, c.has); err != nil {
+		if err := r.deleteSecret(ctx, c.has); err != nil {
 			return err
 		}
 	}
 	return wrapWriteError(c.wanted, r.Client.Create(ctx, c.wanted))
 }
 
-// dryRunReplacement checks a Secret whose predecessor still exists, and so takes its name and its share of a quota.
+// dryRunReplacementSecret checks that Kubernetes would accept a Secret that replaces an existing Secret of another
+// type. A taken name and an exceeded quota are ignored, because the old Secret still exists.
 // Invariant: a Secret is deleted for another type only if Kubernetes accepts the new one.
-func (r *Reconciler) dryRunReplacement(ctx context.Context, s *corev1.Secret) error {
+func (r *Reconciler) dryRunReplacementSecret(ctx context.Context, s *corev1.Secret) error {
 	err := r.Client.Create(ctx, s.DeepCopy(), client.DryRunAll)
 	switch dryrun.Classify(err) {
 	case dryrun.Accepted, dryrun.OverQuota, dryrun.Unsupported:
@@ -164,7 +165,7 @@ func wrapWriteError(s *corev1.Secret, err error) error {
 	return nil
 }
 
-func (r *Reconciler) remove(ctx context.Context, s *corev1.Secret) error {
+func (r *Reconciler) deleteSecret(ctx context.Context, s *corev1.Secret) error {
 	err := r.Client.Delete(ctx, s, client.Preconditions{UID: &s.UID})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("delete Secret %s: %w", s.Name, err)

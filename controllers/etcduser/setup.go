@@ -46,7 +46,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 		WatchesRawSource(source.Kind(secrets, &corev1.Secret{}, owner)).
 		WatchesRawSource(source.Channel(r.woken, &handler.EnqueueRequestForObject{})).
 		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.usersOfCluster), builder.WithPredicates(relevantChanges())).
-		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.usersOfCA)).
+		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.usersOfCASecret)).
 		WithOptions(options).
 		Complete(r)
 	if err != nil {
@@ -59,11 +59,11 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 // with every failed member.
 func relevantChanges() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return relevantFields(e.ObjectOld) != relevantFields(e.ObjectNew)
+		return fieldsThatTriggerReconcile(e.ObjectOld) != fieldsThatTriggerReconcile(e.ObjectNew)
 	}}
 }
 
-func relevantFields(obj client.Object) string {
+func fieldsThatTriggerReconcile(obj client.Object) string {
 	text := fmt.Sprintln(obj.GetUID(), obj.GetGeneration(), obj.GetAnnotations()[v1alpha1.AnnotationRenewCertificates])
 	if cluster, is := obj.(*unstructured.Unstructured); is {
 		status, _ := cluster.Object["status"].(map[string]any)
@@ -91,8 +91,9 @@ func (r *Reconciler) usersOfCluster(ctx context.Context, cluster client.Object) 
 	return requests
 }
 
-// usersOfCA finds the EtcdUsers to reconcile when the Secret of a cluster's client CA or client certificate changes.
-func (r *Reconciler) usersOfCA(ctx context.Context, secret client.Object) []reconcile.Request {
+// usersOfCASecret finds the EtcdUsers to reconcile when the Secret of a cluster's client CA or client certificate
+// changes.
+func (r *Reconciler) usersOfCASecret(ctx context.Context, secret client.Object) []reconcile.Request {
 	name := secret.GetLabels()[metadata.LabelCluster]
 	switch secret.GetName() {
 	case certs.CAName(name, state.ClientSide), certs.ClientSecretName(name):

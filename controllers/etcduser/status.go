@@ -37,23 +37,23 @@ const (
 func withAttemptResult(d decision, err error, b backoff) decision {
 	if err == nil {
 		if len(d.changes) > 0 && b.writes >= contested {
-			return d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten,
+			return d.withNotReadyCondition(reasons.Wait(v1alpha1.ReasonSecretNotWritten,
 				"something keeps changing Secret "+d.changes[0].wanted.Name+" after the operator writes it").
 				Do(reasons.ExcludeSecretFromTool))
 		}
 		return d
 	}
 	text := reasons.Shorten(strings.ReplaceAll(err.Error(), "\n", "; "), maxMessage/2)
-	switch foreign, is := errors.AsType[*foreignError](err); {
+	switch foreign, is := errors.AsType[*foreignSecretError](err); {
 	case is:
-		return refusal(foreign.problem())
+		return notReadyDecision(foreign.problem())
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-		return refusal(reasons.Wait(v1alpha1.ReasonNotApplied, "Kubernetes rejected a Secret: "+text).
+		return notReadyDecision(reasons.Wait(v1alpha1.ReasonNotApplied, "Kubernetes rejected a Secret: "+text).
 			Do(reasons.CorrectUserSecrets))
-	case b.attempts <= freeAttempts, errors.Is(err, errNotYet):
+	case b.attempts <= freeAttempts, errors.Is(err, errNotSignedYet):
 		return decision{}
 	default:
-		return refusal(reasons.Wait(v1alpha1.ReasonSecretNotWritten, "the Secrets are not up to date: "+text))
+		return notReadyDecision(reasons.Wait(v1alpha1.ReasonSecretNotWritten, "the Secrets are not up to date: "+text))
 	}
 }
 
@@ -71,21 +71,21 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 		s.Issuer = &v1alpha1.UserIssuer{ID: d.issuer, Since: new(metav1.NewTime(seen.now.Truncate(time.Second)))}
 	}
 	// A running application must not count as a new user because its status was lost, or one of its Secrets fails.
-	if s.Issuer == nil && seen.clientCA != nil && seen.hasCertificate(u) {
-		id := seen.clientCA.id(seen.storedPairs()[0])
+	if s.Issuer == nil && seen.clientCA != nil && seen.hasCurrentCertificate(u) {
+		id := seen.clientCA.issuerID(seen.storedKeyPairs()[0])
 		s.Issuer = &v1alpha1.UserIssuer{ID: id, Since: new(metav1.NewTime(seen.now.Truncate(time.Second)))}
 	}
-	if first := seen.firstToExpire(); first != nil && (d.certificate != nil || seen.confirmed) {
+	if first := seen.firstCertificateToExpire(); first != nil && (d.certificate != nil || seen.confirmed) {
 		s.CertificateExpires = new(metav1.NewTime(first.NotAfter))
 		s.CertificateRenewal = new(metav1.NewTime(pki.RenewAt(first).Truncate(time.Second)))
 		s.PreviousCertificateExpires = certs.ReloadDeadline(
 			s.PreviousCertificateExpires, before.CertificateExpires, s.CertificateExpires, seen.now)
 	}
 	if d.certificate != nil { // all Secrets are written
-		setPassword(s, *seen.grant)
+		setPasswordStatus(s, *seen.grant)
 	}
-	r.setAddresses(u, seen.cluster)
-	if has, known := seen.effective(u); known {
+	r.setConnectionStatus(u, seen.cluster)
+	if has, known := seen.effectivePermissions(u); known {
 		s.AllRights, s.Permissions = &has.All, has.Permissions()
 		s.Permissions = s.Permissions[:min(len(s.Permissions), maxPermissions)]
 	}
@@ -120,9 +120,9 @@ func setConditions(u *v1alpha1.EtcdUser, d decision, now time.Time) {
 	}
 }
 
-// setPassword records in the status which password the Secrets have. That starts the time for which the previous
+// setPasswordStatus records in the status which password the Secrets have. That starts the time for which the previous
 // password stays valid (spec.password.overlap).
-func setPassword(s *v1alpha1.EtcdUserStatus, g access.Grant) {
+func setPasswordStatus(s *v1alpha1.EtcdUserStatus, g access.Grant) {
 	s.PasswordUserName, s.PreviousPasswordExpires = nil, nil
 	if g.Password != "" {
 		s.PasswordUserName = &g.UserName
@@ -132,9 +132,9 @@ func setPassword(s *v1alpha1.EtcdUserStatus, g access.Grant) {
 	}
 }
 
-// setAddresses sets the cluster's endpoints, Service URL and etcd image in the user's status. They stay empty if the
-// cluster does not allow users from that namespace.
-func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) {
+// setConnectionStatus sets the cluster's endpoints, Service URL and etcd image in the user's status. They stay empty if
+// the cluster does not allow users from that namespace.
+func (r *Reconciler) setConnectionStatus(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) {
 	s := &u.Status
 	s.Endpoints, s.ServiceURL, s.Image = nil, nil, nil
 	if permissions.AllowanceOf(c, u.Namespace).Empty() {
@@ -146,8 +146,9 @@ func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster)
 	}
 }
 
-// effective returns what the user's credentials allow. It is unknown while etcd's users lag behind the specs.
-func (o observation) effective(u *v1alpha1.EtcdUser) (has permissions.User, known bool) {
+// effectivePermissions returns what the user's credentials allow. It is unknown while etcd's users lag behind the
+// specs.
+func (o observation) effectivePermissions(u *v1alpha1.EtcdUser) (has permissions.User, known bool) {
 	switch {
 	case o.cluster == nil || !o.canConnect(u) || (o.grant != nil && o.grant.Taken):
 		return permissions.User{}, true
@@ -162,9 +163,9 @@ func (o observation) effective(u *v1alpha1.EtcdUser) (has permissions.User, know
 // canConnect reports whether the user may hold a certificate that the members accept. Deleting a Secret does not
 // invalidate its copies, so without a Secret the status decides.
 func (o observation) canConnect(u *v1alpha1.EtcdUser) bool {
-	has := o.storedPairs()
+	has := o.storedKeyPairs()
 	if o.clientCA != nil && len(has) > 0 {
-		return slices.ContainsFunc(has, o.accepted)
+		return slices.ContainsFunc(has, o.membersAcceptCertificate)
 	}
 	return u.Status.CertificateExpires != nil && o.now.Before(u.Status.CertificateExpires.Time)
 }

@@ -33,6 +33,6 @@ func dnsMutants() []mutant {
 		name:   "ask only the leader for a removal",
 		breaks: "a removal does not wait for a leader that counts a working peer as disconnected",
 		themes: "dns", focus: "working peer|scales",
-		edits: []mutation{{"internal/operator/act/removal.go", "if !refusedForNow(answer)", "if MUTANT || !refusedForNow(answer)"}},
+		edits: []mutation{{"internal/operator/act/removal.go", "if !isTemporaryEtcdRefusal(answer)", "if MUTANT || !isTemporaryEtcdRefusal(answer)"}},
 	}}
 }

@@ -225,7 +225,7 @@ func (k *kube) reportExit(pod *corev1.Pod, c *container) {
 
 func (k *kube) notify(pod *corev1.Pod) {
 	for _, op := range k.world.operators {
-		op.reconciler.Observer.NotePod(pod)
+		op.reconciler.Observer.RecordPodExit(pod)
 	}
 }
 

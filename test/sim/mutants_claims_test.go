@@ -10,7 +10,7 @@ func claimMutants() []mutant {
 		in("nodes", "call every paused cluster ready", "Ready means that all voters serve",
 			statusDir+"conditions.go", "&& readyUnlessPaused(c):", "&& (readyUnlessPaused(c) || MUTANT):"),
 		in("tenants", "be ready before access is withdrawn", "Ready means that spec.access is applied",
-			"controllers/access/ledger.go", "e.Outdated = !e.matches(c)", "e.Outdated = !e.matches(c) && !MUTANT"),
+			"controllers/access/ledger.go", "e.Outdated = !e.matchesAccessSpec(c)", "e.Outdated = !e.matchesAccessSpec(c) && !MUTANT"),
 		in("admission", "take a member that answers for a quorum", "Available means that a majority serves",
 			statusDir+"conditions.go", "\tcase c.Etcd.Serving:\n", "\tcase c.Etcd.Serving, MUTANT && c.Formed() && c.VoterCount() > 1:\n"),
 		in("admission", "count every voter as healthy", "status.quorum counts only voters that serve",

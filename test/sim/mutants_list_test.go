@@ -98,8 +98,8 @@ func mutants() []mutant {
 			breaks: "a membership change is sent only on the list that was planned on",
 			focus:  "stale|fault|scales",
 			edits: []mutation{
-				{"internal/operator/act/membership.go", "if err := e.checkMemberList(ctx, c, asked); err != nil {",
-					"if err := e.checkMemberList(ctx, c, asked); err != nil && !MUTANT {"},
+				{"internal/operator/act/membership.go", "if err := e.checkMemberListUnchanged(ctx, c, asked); err != nil {",
+					"if err := e.checkMemberListUnchanged(ctx, c, asked); err != nil && !MUTANT {"},
 				{"internal/operator/act/act.go", "	if err := reader.Get(ctx, key, &obj); err != nil {",
 					"	if MUTANT {\n\t\treturn c, nil\n\t}\n	if err := reader.Get(ctx, key, &obj); err != nil {"},
 			},

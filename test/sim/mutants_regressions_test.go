@@ -85,8 +85,8 @@ func regressionMutants() []mutant {
 			name: "give data to a deleted EtcdCluster", themes: "edits,interruptions",
 			breaks: "no acknowledged write is lost",
 			edits: []mutation{{
-				"internal/operator/act/owners.go", "\tlive, err := liveOwner(ctx, w)\n",
-				"\tif MUTANT {\nreturn nil\n}\nlive, err := liveOwner(ctx, w)\n",
+				"internal/operator/act/owners.go", "\tlive, err := readLiveEtcdCluster(ctx, w)\n",
+				"\tif MUTANT {\nreturn nil\n}\nlive, err := readLiveEtcdCluster(ctx, w)\n",
 			}},
 		},
 		{
@@ -112,7 +112,7 @@ func regressionMutants() []mutant {
 		{
 			name: "recreate the PDB from cached Pods", themes: "nodes",
 			breaks: "the PDB never lets a majority be evicted",
-			edits:  []mutation{{"internal/operator/act/pdb.go", "mayVote(c, &pods.Items[i])", "mayVote(c, &pods.Items[i]) && !MUTANT"}},
+			edits:  []mutation{{"internal/operator/act/pdb.go", "podMayBeVoter(c, &pods.Items[i])", "podMayBeVoter(c, &pods.Items[i]) && !MUTANT"}},
 		},
 		{
 			name: "recreate the PDB for the members that are left", themes: "nodes,volumes",
@@ -128,7 +128,7 @@ func regressionMutants() []mutant {
 			edits: []mutation{{
 				"internal/operator/act/writer.go", "err == nil && w.belongsInCache(seen)", "err == nil && w.belongsInCache(seen) && !MUTANT",
 			}, {
-				"internal/operator/act/pdb.go", "mayVote(c, &pods.Items[i])", "mayVote(c, &pods.Items[i]) && !MUTANT",
+				"internal/operator/act/pdb.go", "podMayBeVoter(c, &pods.Items[i])", "podMayBeVoter(c, &pods.Items[i]) && !MUTANT",
 			}},
 		},
 		{

@@ -25,7 +25,7 @@ func tenantMutants() []mutant {
 			decide, "if !wanted.All {", "if !wanted.All && !MUTANT {",
 		}}},
 		{name: "disable authentication before a rotation", breaks: more, focus: "switches|deletes|removes", edits: []mutation{{
-			"controllers/access/problems.go", "case !o.accepts(record.TenantCAs):", "case !o.accepts(record.TenantCAs) || MUTANT:",
+			"controllers/access/problems.go", "case !o.membersTrustAnyCA(record.TenantCAs):", "case !o.membersTrustAnyCA(record.TenantCAs) || MUTANT:",
 		}}},
 		{name: "forget users that were withdrawn without authentication", breaks: more, focus: "switches|deletes|removes", edits: []mutation{{
 			"controllers/access/record.go", "cas = append(cas, w.CAs...)", "if !MUTANT {\ncas = append(cas, w.CAs...)\n}",

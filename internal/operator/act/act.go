@@ -50,18 +50,18 @@ type Executor struct {
 	clusters memory.PerCluster[*clusterMemory]
 }
 
-// Do executes one step on the cluster as it was observed. Some errors only mean "not yet"; see Later.
+// Do executes one step on the cluster as it was observed. Some errors only mean "not yet"; see RetryDelayIfTransient.
 func (e *Executor) Do(ctx context.Context, c *state.Cluster, step steps.Step) error {
-	return adviseRestart(c, e.confirmAndExecute(ctx, c, step))
+	return addPodRestartAdvice(c, e.confirmAndExecute(ctx, c, step))
 }
 
 func (e *Executor) confirmAndExecute(ctx context.Context, c *state.Cluster, step steps.Step) error {
-	step, err := e.recordRemoval(ctx, c, step)
+	step, err := e.markMemberBeforeRemoval(ctx, c, step)
 	if err != nil {
 		return err
 	}
 	if steps.NeedsLiveConfirmation(step) {
-		live, err := e.permit(ctx, c, step)
+		live, err := e.dryRunAndConfirmStep(ctx, c, step)
 		if err != nil {
 			return err
 		}
@@ -70,9 +70,12 @@ func (e *Executor) confirmAndExecute(ctx context.Context, c *state.Cluster, step
 	return e.execute(ctx, c, step)
 }
 
-// permit checks that a step may be executed. It dry-runs the Pod or the image change that the step will need. Then it
-// confirms the step on the live state, and returns that state. The confirmation comes last, right before the step.
-func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
+// dryRunAndConfirmStep checks that a step may be executed. It dry-runs the Pod or the image change that the step will
+// need. Then it confirms the step on the live state, and returns that state. The confirmation comes last, right before
+// the step.
+func (e *Executor) dryRunAndConfirmStep(
+	ctx context.Context, c *state.Cluster, step steps.Step,
+) (*state.Cluster, error) {
 	tried := replacementPods(c, step)
 	for _, pod := range tried {
 		if err := e.dryRunPod(ctx, pod, step); err != nil {
@@ -82,7 +85,7 @@ func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step
 	if err := e.dryRunImage(ctx, c, step); err != nil {
 		return nil, err
 	}
-	live, err := e.confirm(ctx, c, step)
+	live, err := e.confirmStepOnLiveState(ctx, c, step)
 	if err != nil {
 		return nil, err
 	}
@@ -92,11 +95,13 @@ func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step
 	return live, nil
 }
 
-// confirm observes live, plans again, and returns the live observation if the very same step results.
-func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
+// confirmStepOnLiveState observes live, plans again, and returns the live observation if the very same step results.
+func (e *Executor) confirmStepOnLiveState(
+	ctx context.Context, c *state.Cluster, step steps.Step,
+) (*state.Cluster, error) {
 	key := client.ObjectKeyFromObject(c.Object)
 	reader := e.Prefetcher.reader(ctx, key.String(), e.Live)
-	defer func() { e.Prefetcher.learn(key.String(), reader) }()
+	defer func() { e.Prefetcher.rememberRequests(key.String(), reader) }()
 	var obj v1alpha1.EtcdCluster
 	if err := reader.Get(ctx, key, &obj); err != nil {
 		return nil, fmt.Errorf("read the EtcdCluster: %w", err)
@@ -136,16 +141,16 @@ func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
 		mem.placeholderRefusal = ""
 	}
 	if d.Needs.Replacement != nil {
-		c.ReplacementDryRun = e.dryRunReplacement(ctx, c, d.Needs.Replacement)
+		c.ReplacementDryRun = e.dryRunReplacementMember(ctx, c, d.Needs.Replacement)
 		d = plan.Next(c)
 	}
 	if d.Needs.ExtraMember != nil {
-		c.ExtraMemberDryRun = e.dryRunLaunch(ctx, c, *d.Needs.ExtraMember, countPodQuota)
+		c.ExtraMemberDryRun = e.dryRunMemberStart(ctx, c, *d.Needs.ExtraMember, countPodQuota)
 		d = plan.Next(c)
 	}
 	switch {
 	case d.Needs.Links:
-		e.Observer.AddLinks(ctx, c)
+		e.Observer.AddPeerConnections(ctx, c)
 	case d.Needs.Takeover != nil:
 		c.Source.Rejected = e.dryRunTakeover(ctx, c, *d.Needs.Takeover)
 	default:

@@ -14,22 +14,24 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// podQuota is whether a dry run fails if a quota has no room for the Pod.
-type podQuota bool
+// podQuotaCounts is whether a dry run fails if a quota has no room for the Pod.
+type podQuotaCounts bool
 
 const (
 	// countPodQuota is for a member that comes in addition to the others.
-	countPodQuota podQuota = true
+	countPodQuota podQuotaCounts = true
 	// ignorePodQuota is for a replacement, because the quota still counts the Pod that it replaces.
-	ignorePodQuota podQuota = false
+	ignorePodQuota podQuotaCounts = false
 )
 
-// dryRunReplacement checks whether Kubernetes would create a replacement member with at least one of the launches,
-// which differ in their template. If it rejects all of them, the result is the rejection of the first.
-func (e *Executor) dryRunReplacement(ctx context.Context, c *state.Cluster, launches []steps.Launch) *state.DryRun {
+// dryRunReplacementMember checks whether Kubernetes would create a replacement member with at least one of the
+// launches, which differ in their template. If it rejects all of them, the result is the rejection of the first.
+func (e *Executor) dryRunReplacementMember(
+	ctx context.Context, c *state.Cluster, launches []steps.Launch,
+) *state.DryRun {
 	var first *state.DryRun
 	for _, l := range launches {
-		answer := e.dryRunLaunch(ctx, c, l, ignorePodQuota)
+		answer := e.dryRunMemberStart(ctx, c, l, ignorePodQuota)
 		if !answer.Refuses() {
 			return answer
 		}
@@ -40,10 +42,12 @@ func (e *Executor) dryRunReplacement(ctx context.Context, c *state.Cluster, laun
 	return first
 }
 
-// dryRunLaunch creates a member's Pod, and its PVC if that is new, as a dry run. A quota for PVCs always counts,
+// dryRunMemberStart creates a member's Pod, and its PVC if that is new, as a dry run. A quota for PVCs always counts,
 // because a replaced member's PVC is kept until the new member is a voter.
-func (e *Executor) dryRunLaunch(ctx context.Context, c *state.Cluster, l steps.Launch, quota podQuota) *state.DryRun {
-	objects := []client.Object{launchedPod(c.Object, l)}
+func (e *Executor) dryRunMemberStart(
+	ctx context.Context, c *state.Cluster, l steps.Launch, quota podQuotaCounts,
+) *state.DryRun {
+	objects := []client.Object{buildMemberPod(c.Object, l)}
 	if l.First && l.Volume != "" {
 		objects = append(objects, member.Volume(member.WithTemplate(c.Object, l.Start.Template), l.Incarnation))
 	}
@@ -69,5 +73,6 @@ func describeRefusal(err error) string {
 	if p := reasons.OfError(err); known == "" && p.Cause != reasons.Failed {
 		known = p.Message
 	}
-	return state.Truncate(state.StripVarying(cmp.Or(known, answerOf(err), "no reason is given")), state.MaxMessage)
+	return state.Truncate(
+		state.StripVarying(cmp.Or(known, sortedAPIErrorMessage(err), "no reason is given")), state.MaxMessage)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func (e *Executor) raiseCorrupt(ctx context.Context, c *state.Cluster, s steps.RaiseCorrupt) error {
-	asked, err := e.clientForChange(c, s)
+func (e *Executor) raiseCorruptAlarm(ctx context.Context, c *state.Cluster, s steps.RaiseCorrupt) error {
+	asked, err := e.clientForMembershipChange(c, s)
 	if err != nil {
 		return err
 	}
@@ -20,9 +20,9 @@ func (e *Executor) raiseCorrupt(ctx context.Context, c *state.Cluster, s steps.R
 	return nil
 }
 
-// disarm clears an alarm.
-func (e *Executor) disarm(ctx context.Context, c *state.Cluster, s steps.DisarmAlarm) error {
-	asked, err := e.clientForChange(c, s)
+// disarmAlarm clears an alarm.
+func (e *Executor) disarmAlarm(ctx context.Context, c *state.Cluster, s steps.DisarmAlarm) error {
+	asked, err := e.clientForMembershipChange(c, s)
 	if err != nil {
 		return err
 	}

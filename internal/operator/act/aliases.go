@@ -44,7 +44,7 @@ func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s ste
 // isLastingRejection reports whether RBAC, a quota or admission is in the way of a write, which a retry does not
 // change.
 func isLastingRejection(err error) bool {
-	return rejected(err) && !apierrors.IsTooManyRequests(err) && !NamespaceGone(err)
+	return isDefiniteRejection(err) && !apierrors.IsTooManyRequests(err) && !NamespaceGone(err)
 }
 
 func pruneEndpointSlices(ctx context.Context, w *writer, keep []string) error {

@@ -9,10 +9,10 @@ import (
 // (k8s.io/apiserver pkg/endpoints/handlers, requestTimeoutUpperBound).
 const answerTimeout = 40 * time.Second
 
-// withAnswerTimeout returns a context that lets a write wait for the API server's response, even after the reconcile
-// has timed out. Otherwise the operator would not know whether a PVC was created, and a missing one would later count
-// as lost data.
-func withAnswerTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+// withDetachedWriteTimeout returns a context that lets a write wait for the API server's response, even after the
+// reconcile has timed out. Otherwise the operator would not know whether a PVC was created, and a missing one would
+// later count as lost data.
+func withDetachedWriteTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// countAttempt adds an attempt to the backoff in an annotation.
-func countAttempt(obj metav1.Object, annotation string, now time.Time, target string) {
+// addAttemptToBackoff adds an attempt to the backoff in an annotation.
+func addAttemptToBackoff(obj metav1.Object, annotation string, now time.Time, target string) {
 	next := state.BackoffIn(obj.GetAnnotations(), annotation).Next(now, target)
 	obj.SetAnnotations(state.WithBackoff(obj.GetAnnotations(), annotation, next))
 }
@@ -20,6 +20,6 @@ func countAttempt(obj metav1.Object, annotation string, now time.Time, target st
 // recordRestart counts a restart in the backoff annotation of the member's PVC, before the Pod is deleted.
 func recordRestart(ctx context.Context, w *writer, now time.Time, s steps.DeletePod) error {
 	return changeVolume(ctx, w, s.Record.Volume, func(v *corev1.PersistentVolumeClaim) {
-		countAttempt(v, s.Record.Annotation, now, string(s.UID))
+		addAttemptToBackoff(v, s.Record.Annotation, now, string(s.UID))
 	})
 }

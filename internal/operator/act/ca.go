@@ -20,17 +20,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// setCA creates or changes the Secret with the peer CAs or the client CAs. The Secret is read live. When two operators
-// change it, one wins and the other observes again.
-func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
+// writeCASecret creates or changes the Secret with the peer CAs or the client CAs. The Secret is read live. When two
+// operators change it, one wins and the other observes again.
+func writeCASecret(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
 	name := certs.CAName(w.cluster.Name, s.Side)
-	seen, err := w.ownSecret(ctx, name)
+	seen, err := w.readOwnedSecret(ctx, name)
 	if err != nil {
 		return err
 	}
 	made := slices.Contains(
 		[]steps.CAChange{steps.CreateCA, steps.RestoreCA, steps.SupplantCA, steps.ReplaceCA}, s.Change)
-	if made && seen != nil && bundleOf(seen) != c.TLS.CA(s.Side).Bundle {
+	if made && seen != nil && caBundleHash(seen) != c.TLS.CA(s.Side).Bundle {
 		// Invariant: a readable CA is never replaced unseen. Another operator has made this one since the observation, and a
 		// second one would cut the members off from one another.
 		return fmt.Errorf("the %s CA already exists: %w", s.Side, errChanged)
@@ -42,7 +42,7 @@ func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthorit
 	case steps.ReplaceCA:
 		now, err = replacementCA(ctx, w, c, s.Side)
 	case steps.RestoreCA, steps.SupplantCA:
-		now, err = restoredCA(ctx, w, c, s.Side)
+		now, err = rebuildLostCA(ctx, w, c, s.Side)
 	default:
 		now, err = rotatedCA(ctx, w, c, s, seen)
 	}
@@ -64,7 +64,7 @@ func createFirstCA(ctx context.Context, w *writer, c *state.Cluster, side state.
 		if name.Side() != side {
 			continue
 		}
-		published, err := w.ownSecret(ctx, certs.CertificateSecretName(w.cluster.Name, name))
+		published, err := w.readOwnedSecret(ctx, certs.CertificateSecretName(w.cluster.Name, name))
 		switch {
 		case published == nil && (err == nil || errors.Is(err, ErrConflict)):
 			continue // none, or not ours, which publishing the certificate reports
@@ -90,8 +90,8 @@ func replacementCA(ctx context.Context, w *writer, c *state.Cluster, side state.
 	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster), Recovery: r.ID()}, err
 }
 
-// bundleOf returns the hash of the CA bundle in a CA Secret; empty if the Secret cannot be parsed.
-func bundleOf(s *corev1.Secret) string {
+// caBundleHash returns the hash of the CA bundle in a CA Secret; empty if the Secret cannot be parsed.
+func caBundleHash(s *corev1.Secret) string {
 	a, err := certs.ParseCA(s)
 	if err != nil {
 		return ""
@@ -99,8 +99,8 @@ func bundleOf(s *corev1.Secret) string {
 	return a.Bundle
 }
 
-// ownSecret reads a Secret of the cluster live; nil when there is none.
-func (w *writer) ownSecret(ctx context.Context, name string) (*corev1.Secret, error) {
+// readOwnedSecret reads a Secret of the cluster live; nil when there is none.
+func (w *writer) readOwnedSecret(ctx context.Context, name string) (*corev1.Secret, error) {
 	var seen corev1.Secret
 	err := w.live.Get(ctx, clientKey(w.cluster.Namespace, name), &seen)
 	switch owner := metav1.GetControllerOf(&seen); {
@@ -109,7 +109,7 @@ func (w *writer) ownSecret(ctx context.Context, name string) (*corev1.Secret, er
 	case err != nil:
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	case seen.Labels[metadata.LabelCluster] != w.cluster.Name, owner != nil && owner.UID != w.cluster.UID:
-		return nil, belongsToOther("Secret " + name)
+		return nil, ownershipConflictError("Secret " + name)
 	case seen.DeletionTimestamp != nil:
 		return nil, beingDeletedError(&seen)
 	}
@@ -122,7 +122,7 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 	if seen == nil {
 		return w.create(ctx, desired)
 	}
-	if err := w.mayTakeOwnership(ctx, seen); err != nil {
+	if err := w.checkAdoptionIsSafe(ctx, seen); err != nil {
 		return err
 	}
 	if seen.Type != desired.Type {
@@ -203,16 +203,16 @@ func rotatedCA(
 	case steps.FinishRotation:
 		now.Previous, now.ReloadBy = pki.Bundle{}, time.Time{}
 	default:
-		return now, fmt.Errorf("%w (%q)", noExecutor(s), s.Change)
+		return now, fmt.Errorf("%w (%q)", noExecutorError(s), s.Change)
 	}
 	return now, nil
 }
 
-// restoredCA rebuilds the content of a lost CA Secret from the CAs that the Pods trust and from the published
+// rebuildLostCA rebuilds the content of a lost CA Secret from the CAs that the Pods trust and from the published
 // certificates. The previous CA remains the signer, although its key is lost, and a rotation to a new CA begins.
-func restoredCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
+func rebuildLostCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	var now certs.StoredCA
-	trusted, err := trustedNow(ctx, w, c, side)
+	trusted, err := readTrustedCAs(ctx, w, c, side)
 	if err != nil {
 		return now, err
 	}
@@ -247,7 +247,7 @@ func restoredCA(ctx context.Context, w *writer, c *state.Cluster, side state.Sid
 	return now, err
 }
 
-func trustedNow(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (pki.Bundle, error) {
+func readTrustedCAs(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (pki.Bundle, error) {
 	var trusted pki.Bundle
 	for _, p := range c.Pods() {
 		if _, found := c.TLS.Trusts[p.Trust]; !found {
@@ -273,7 +273,7 @@ func trustedNow(ctx context.Context, w *writer, c *state.Cluster, side state.Sid
 		if name.Side() != side || !published.Exists {
 			continue
 		}
-		s, err := w.ownSecret(ctx, published.Secret)
+		s, err := w.readOwnedSecret(ctx, published.Secret)
 		if err != nil || s == nil {
 			return trusted, fmt.Errorf("the %s certificate: %w", name, errors.Join(err, errChanged))
 		}

@@ -84,32 +84,32 @@ func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name s
 			return errNoCertManager // its kinds were removed while the operator ran, whose client remembers them
 		}
 		if err != nil {
-			return fmt.Errorf("create %s: %w", describe(desired), err)
+			return fmt.Errorf("create %s: %w", kindAndName(desired), err)
 		}
-		return ownIssued(ctx, w, desired)
+		return setIssuedSecretOwner(ctx, w, desired)
 	case err != nil:
-		return fmt.Errorf("read %s: %w", describe(desired), err)
+		return fmt.Errorf("read %s: %w", kindAndName(desired), err)
 	case seen.GetLabels()[metadata.LabelCluster] != w.cluster.Name,
 		metav1.GetControllerOf(seen) != nil && !metav1.IsControlledBy(seen, w.cluster):
-		return belongsToOther(describe(desired))
+		return ownershipConflictError(kindAndName(desired))
 	}
 	cert.Wanted.Lifetime = certs.IssuedLifetime(cert, seen, c.Now)
 	desired = certs.CertManagerCertificate(w.cluster, name, cert.Wanted)
 	owned.Record(desired)
-	if err := w.mayTakeOwnership(ctx, seen); err != nil {
+	if err := w.checkAdoptionIsSafe(ctx, seen); err != nil {
 		return err
 	}
-	if _, err := w.reconciler.Keep(seen, desired, w.store(ctx)); err != nil {
+	if _, err := w.reconciler.Keep(seen, desired, w.optimisticWriteFunc(ctx)); err != nil {
 		return err
 	}
-	return ownIssued(ctx, w, seen)
+	return setIssuedSecretOwner(ctx, w, seen)
 }
 
-// ownIssued makes the Certificate an owner of the Secret that cert-manager issued, so that Kubernetes deletes the
-// Secret with the Certificate, and so with the cluster. cert-manager itself leaves the Secret behind, with its private
-// key, unless --enable-certificate-owner-ref is set. It leaves owners alone that others have named (cert-manager
-// internal/controller/certificates/policies/checks.go).
-func ownIssued(ctx context.Context, w *writer, certificate *unstructured.Unstructured) error {
+// setIssuedSecretOwner makes the Certificate an owner of the Secret that cert-manager issued, so that Kubernetes
+// deletes the Secret with the Certificate, and so with the cluster. cert-manager itself leaves the Secret behind, with
+// its private key, unless --enable-certificate-owner-ref is set. It leaves owners alone that others have named
+// (cert-manager internal/controller/certificates/policies/checks.go).
+func setIssuedSecretOwner(ctx context.Context, w *writer, certificate *unstructured.Unstructured) error {
 	name, _, _ := unstructured.NestedString(certificate.Object, "spec", "secretName")
 	s := &corev1.Secret{}
 	err := w.Get(ctx, clientKey(w.cluster.Namespace, name), s)

@@ -30,7 +30,7 @@ func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s step
 	if bundle.Hash() != c.TLS.CA(s.Name.Side()).Bundle {
 		return fmt.Errorf("the %s CA: %w", s.Name.Side(), errChanged)
 	}
-	seen, err := w.ownSecret(ctx, certs.CertificateSecretName(w.cluster.Name, s.Name))
+	seen, err := w.readOwnedSecret(ctx, certs.CertificateSecretName(w.cluster.Name, s.Name))
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func sameIssuer(bundle pki.Bundle, a, b pki.Pair) bool {
 }
 
 func readCA(ctx context.Context, w *writer, side state.Side) (certs.StoredCA, pki.Bundle, error) {
-	s, err := w.ownSecret(ctx, certs.CAName(w.cluster.Name, side))
+	s, err := w.readOwnedSecret(ctx, certs.CAName(w.cluster.Name, side))
 	switch {
 	case err != nil:
 		return certs.StoredCA{}, pki.Bundle{}, err
@@ -110,8 +110,9 @@ func renewedCertificate(
 	return pair, nil
 }
 
-// publishTrust creates the ConfigMap with the CAs that members trust. It is named for its content and never changes.
-func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishTrust) error {
+// publishTrustBundle creates the ConfigMap with the CAs that members trust. It is named for its content and never
+// changes.
+func publishTrustBundle(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishTrust) error {
 	_, peer, err := readCA(ctx, w, state.PeerSide)
 	if err != nil {
 		return err
@@ -134,7 +135,7 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.Publ
 	}
 	owner := metav1.GetControllerOf(seen)
 	if seen.Labels[metadata.LabelCluster] != w.cluster.Name || (owner != nil && owner.UID != w.cluster.UID) {
-		return belongsToOther("ConfigMap " + cm.Name)
+		return ownershipConflictError("ConfigMap " + cm.Name)
 	}
 	if seen.DeletionTimestamp != nil {
 		return beingDeletedError(seen)
@@ -147,9 +148,9 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.Publ
 	return w.remove(ctx, seen)
 }
 
-// pruneTrust deletes the ConfigMaps of trusted CAs that no Pod mounts anymore. The Pods are read live, because the
-// cache may not show a new one yet.
-func pruneTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PruneTrust) error {
+// deleteUnusedTrustBundles deletes the ConfigMaps of trusted CAs that no Pod mounts anymore. The Pods are read live,
+// because the cache may not show a new one yet.
+func deleteUnusedTrustBundles(ctx context.Context, w *writer, c *state.Cluster, s steps.PruneTrust) error {
 	var pods corev1.PodList
 	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),
 		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {
@@ -164,7 +165,7 @@ func pruneTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PruneT
 		if err := w.Get(ctx, clientKey(cm.Namespace, name), cm); err != nil {
 			return fmt.Errorf("read ConfigMap %s: %w", name, err)
 		}
-		if cm.ResourceVersion != trustVersion(c.TLS, name) {
+		if cm.ResourceVersion != trustBundleResourceVersion(c.TLS, name) {
 			return fmt.Errorf("ConfigMap %s: %w", name, errChanged)
 		}
 		if err := w.remove(ctx, cm); err != nil {
@@ -174,7 +175,7 @@ func pruneTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PruneT
 	return nil
 }
 
-func trustVersion(t *state.TLS, name string) string {
+func trustBundleResourceVersion(t *state.TLS, name string) string {
 	if damaged, found := t.Damaged[name]; found {
 		return damaged
 	}

@@ -253,7 +253,7 @@ func TestExpectations_WaitForWrittenSecret(t *testing.T) {
 	if err := e.Do(t.Context(), w.observe(), change(state.PeerSide, steps.CreateCA)); err != nil {
 		t.Fatal(err)
 	}
-	unsettled, err := e.Expect.Unsettled(t.Context(), client.ObjectKeyFromObject(w.kept.Cluster))
+	unsettled, err := e.Expect.WriteMissingFromCache(t.Context(), client.ObjectKeyFromObject(w.kept.Cluster))
 	if err != nil || unsettled != "Secret demo-peer-ca" {
 		t.Errorf("waits for %q, %v; want the Secret that was created", unsettled, err)
 	}

@@ -21,9 +21,9 @@ func applyPodMetadata(ctx context.Context, w *writer, _ *state.Cluster, s steps.
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.ChangeMetadata(p, w.cluster) })
 }
 
-// patchPod changes the image of exactly the Pod that was observed live, in the state in which it was observed. The new
-// version is recorded on the volume first, so a Pod that is created in between runs it as well.
-func patchPod(ctx context.Context, w *writer, c *state.Cluster, s steps.PatchPod) error {
+// patchPodImage changes the image of exactly the Pod that was observed live, in the state in which it was observed. The
+// new version is recorded on the volume first, so a Pod that is created in between runs it as well.
+func patchPodImage(ctx context.Context, w *writer, c *state.Cluster, s steps.PatchPod) error {
 	c = member.ClusterFor(c, s.Member)
 	if s.Image != member.Image(c, s.Version) {
 		return fmt.Errorf("the image: %w", errChanged)
@@ -34,11 +34,11 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s steps.PatchPod
 			return err
 		}
 	}
-	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	pod, err := readLivePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
 	}
-	if pod.ResourceVersion != podVersion(c, s.PodUID) {
+	if pod.ResourceVersion != observedPodResourceVersion(c, s.PodUID) {
 		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
 	}
 	return changeImage(ctx, w, pod, func(p *corev1.Pod) { member.ChangeImage(p, c, s.Version) })
@@ -69,7 +69,7 @@ func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*c
 // recreated instead, unless Kubernetes would reject the new Pod as well.
 func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizePod) error {
 	c = member.ClusterFor(c, s.Member)
-	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	pod, err := readLivePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
 	}
@@ -82,8 +82,9 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeP
 	patch := owned.Patch(before)
 	err = w.SubResource("resize").Patch(ctx, pod, patch)
 	switch {
-	case refusedForGood(err), refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
-		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity) || (apierrors.IsNotFound(err) && lacksRoom(c, s))
+	case isResizeImpossible(err), isPodRejection(err) && wouldAcceptNewPod(ctx, w, c, s.Member, ""):
+		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity) ||
+			(apierrors.IsNotFound(err) && exceedsEveryNode(c, s))
 		if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 			member.RefuseResize(p, c.Object, nodeTooSmall)
 		}); err != nil {
@@ -110,23 +111,23 @@ const (
 	causeUnsupportedPlatform metav1.CauseType = "UnsupportedPlatform"
 )
 
-// refusedForGood reports whether the Pod can never be resized like this: its node or its QoS class does not allow it,
-// or Kubernetes is too old.
-func refusedForGood(err error) bool {
+// isResizeImpossible reports whether the Pod can never be resized like this: its node or its QoS class does not allow
+// it, or Kubernetes is too old.
+func isResizeImpossible(err error) bool {
 	return apierrors.IsInvalid(err) || apierrors.IsMethodNotSupported(err) || apierrors.IsNotFound(err) ||
 		apierrors.HasStatusCause(err, causeNodeCapacity) || apierrors.HasStatusCause(err, causeUnsupportedPlatform)
 }
 
-// lacksRoom reports whether the member needs more CPU or memory than any known node has. Before Kubernetes 1.33, which
-// has no resize subresource, nothing else would notice that until the new Pod is unschedulable.
-func lacksRoom(c *state.Cluster, s steps.ResizePod) bool {
+// exceedsEveryNode reports whether the member needs more CPU or memory than any known node has. Before Kubernetes 1.33,
+// which has no resize subresource, nothing else would notice that until the new Pod is unschedulable.
+func exceedsEveryNode(c *state.Cluster, s steps.ResizePod) bool {
 	return c.Nodes != nil && slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		p := m.Pod
 		return p != nil && p.UID == s.PodUID && !p.Resize.Room && member.Edited(c.Object, p.Version, p.Applied).More
 	})
 }
 
-func livePod(ctx context.Context, w *writer, name string, uid types.UID) (*corev1.Pod, error) {
+func readLivePod(ctx context.Context, w *writer, name string, uid types.UID) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
 	if err := w.live.Get(ctx, clientKey(w.cluster.Namespace, name), pod); err != nil {
 		return nil, fmt.Errorf("read Pod %s: %w", name, err)

@@ -54,7 +54,7 @@ func (w *world) recordedVersion(c *state.Cluster) string {
 
 func (w *world) patch(c *state.Cluster, version string) error {
 	e := w.operator
-	return patchPod(w.t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
+	return patchPodImage(w.t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
 		steps.PatchPod{
 			Member: "demo-0", PodUID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: version,
 			Image: member.Image(c, version),
@@ -97,7 +97,7 @@ func TestPatchPod_ImageNoLongerInSpec(t *testing.T) {
 	c := w.observe()
 	c.Object.Spec.Image = &v1alpha1.ImageSpec{Repository: new("other")}
 	e := w.operator
-	w.unchanged(patchPod(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
+	w.unchanged(patchPodImage(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
 		steps.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: "former:v3.7.3"}), observeAgain)
 }
 

@@ -18,7 +18,8 @@ import (
 // Some platforms forbid karpenter.sh/do-not-disrupt, because the annotation holds up their node upgrades. No one has
 // asked the operator to set it, so a refusal is a notice and no failure.
 
-// annotationRetry is how soon a refused annotation is tried again. No event signals a changed policy.
+// annotationRetry is the delay before the operator tries again to change karpenter.sh/do-not-disrupt on a Pod, after
+// Kubernetes has refused the change. No event signals a changed policy.
 const annotationRetry = 5 * time.Minute
 
 // refusedAnnotation is the API server's refusal to change do-not-disrupt on one Pod.
@@ -44,7 +45,7 @@ func (e *Executor) RefusedAnnotations(c *state.Cluster) (notices reasons.Problem
 // that, or did so recently, only the other labels and annotations are written. A rejection of those is an error.
 func (e *Executor) changeDoNotDisrupt(ctx context.Context, c *state.Cluster, pod client.Object) error {
 	w, refused := e.writer(c), e.memoryOf(c).refusedAnnotations
-	all := func(seen client.Object) client.Object { return withMetadata(c, seen) }
+	all := func(seen client.Object) client.Object { return copyWithWantedMetadata(c, seen) }
 	others := func(seen client.Object) client.Object {
 		wanted := all(seen)
 		member.CopyDoNotDisrupt(wanted.GetAnnotations(), seen.GetAnnotations())
@@ -52,14 +53,14 @@ func (e *Executor) changeDoNotDisrupt(ctx context.Context, c *state.Cluster, pod
 	}
 	refusal := refused[pod.GetUID()]
 	if !c.Now.Before(refusal.retry) {
-		_, err := w.reconciler.Change(pod, all, w.store(ctx))
+		_, err := w.reconciler.Change(pod, all, w.optimisticWriteFunc(ctx))
 		if dryrun.Classify(err) != dryrun.Refused {
 			return err
 		}
 		refusal.notice = reasons.DoNotDisruptRefused.With(pod.GetName() + ": " + describeRefusal(err))
 		refusal.retry = c.Now.Add(annotationRetry)
 	}
-	if _, err := w.reconciler.Change(pod, others, w.store(ctx)); err != nil {
+	if _, err := w.reconciler.Change(pod, others, w.optimisticWriteFunc(ctx)); err != nil {
 		return err
 	}
 	refusal.needed = c.Now

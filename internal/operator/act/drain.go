@@ -15,15 +15,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func labelForClients(ctx context.Context, w *writer, _ *state.Cluster, s steps.LabelForClients) error {
+func setPodClientsLabel(ctx context.Context, w *writer, _ *state.Cluster, s steps.LabelForClients) error {
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 		p.Labels = metadata.Merge(p.Labels, map[string]string{metadata.LabelClients: string(s.Clients)})
 	})
 }
 
-// withdraw takes a member's Pod out of the Services for clients, by changing its labels. If the member is about to be
-// removed, a rejection is remembered, so that a policy which forbids changes to an old Pod does not block its removal.
-func (e *Executor) withdraw(ctx context.Context, c *state.Cluster, s steps.Withdraw) error {
+// withdrawPodFromServices takes a member's Pod out of the Services for clients, by changing its labels. If the member
+// is about to be removed, a rejection is remembered, so that a policy which forbids changes to an old Pod does not
+// block its removal.
+func (e *Executor) withdrawPodFromServices(ctx context.Context, c *state.Cluster, s steps.Withdraw) error {
 	leave := member.Withdraw
 	switch {
 	case s.OwnServiceOnly:
@@ -38,13 +39,13 @@ func (e *Executor) withdraw(ctx context.Context, c *state.Cluster, s steps.Withd
 	return client.IgnoreNotFound(err)
 }
 
-func readmit(ctx context.Context, w *writer, _ *state.Cluster, s steps.Readmit) error {
+func recordDefragmentationFinished(ctx context.Context, w *writer, _ *state.Cluster, s steps.Readmit) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 		v.Annotations = state.WithBackoff(v.Annotations, metadata.AnnotationDefragmentationRestart, s.Backoff)
 	})
 }
 
-func reopenServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.ReopenServices) error {
+func removeClientsLabelFromSelectors(ctx context.Context, w *writer, _ *state.Cluster, s steps.ReopenServices) error {
 	var list corev1.ServiceList
 	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
 		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {

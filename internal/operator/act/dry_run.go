@@ -30,20 +30,20 @@ func replacementPods(c *state.Cluster, step steps.Step) []*corev1.Pod {
 	if !restarts {
 		return nil
 	}
-	pods := []*corev1.Pod{launchedPod(c.Object, l)}
+	pods := []*corev1.Pod{buildMemberPod(c.Object, l)}
 	if l.Start.HeldClass != nil {
-		pods = append(pods, podWithOwnClass(c.Object, l))
+		pods = append(pods, podWithOwnPriorityClass(c.Object, l))
 	}
 	return pods
 }
 
-// podWithOwnClass returns the launch's Pod with the PriorityClass of its own template. A member may start with another
-// voter's class instead, so that it cannot preempt that voter. Its start still marks the template as working, so
-// Kubernetes must accept this Pod first. Otherwise a mistyped class would become part of the template that every
+// podWithOwnPriorityClass returns the launch's Pod with the PriorityClass of its own template. A member may start with
+// another voter's class instead, so that it cannot preempt that voter. Its start still marks the template as working,
+// so Kubernetes must accept this Pod first. Otherwise a mistyped class would become part of the template that every
 // restart falls back on.
-func podWithOwnClass(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
+func podWithOwnPriorityClass(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 	l.Start.HeldClass = nil
-	return launchedPod(c, l)
+	return buildMemberPod(c, l)
 }
 
 // dryRunPod checks whether the API server would accept the Pod. Invariant: a running member is not stopped for a Pod
@@ -57,10 +57,10 @@ func (e *Executor) dryRunPod(ctx context.Context, pod *corev1.Pod, step steps.St
 func dryRunError(err error, pod *corev1.Pod, step steps.Step) error {
 	switch answer := dryrun.Classify(err); {
 	case answer == dryrun.NamespaceGone, isTransient(answer):
-		return fmt.Errorf("dry-run the replacement of %s: %w", describe(pod), err)
+		return fmt.Errorf("dry-run the replacement of %s: %w", kindAndName(pod), err)
 	case answer == dryrun.Refused:
 		return &RefusedError{Step: step, Problems: reasons.Problems{reasons.OfError(err).ShownAs(v1alpha1.ReasonInvalidSpec,
-			fmt.Sprintf("Kubernetes rejects the new Pod for %s: %s", pod.Name, answerOf(err)),
+			fmt.Sprintf("Kubernetes rejects the new Pod for %s: %s", pod.Name, sortedAPIErrorMessage(err)),
 			"Nothing is stopped: all members keep running unchanged",
 			"Fix the spec or the policy that rejects the Pod; the operator retries every few seconds",
 			"Until then, the PodDisruptionBudget blocks node drains if the cluster has more than one member",
@@ -75,12 +75,12 @@ func isTransient(answer dryrun.Answer) bool {
 	return answer == dryrun.Unavailable || answer == dryrun.WebhookDown
 }
 
-// refusesPod reports whether the error of a request is about the Pod itself. The error may be nil.
-func refusesPod(err error) bool { return dryrun.Classify(err) == dryrun.Refused }
+// isPodRejection reports whether the error of a request is about the Pod itself. The error may be nil.
+func isPodRejection(err error) bool { return dryrun.Classify(err) == dryrun.Refused }
 
-// answerOf returns the API server's message, with the errors of an invalid object sorted by field. Errors for a map
-// come in random order, which would cause a status write each time.
-func answerOf(err error) string {
+// sortedAPIErrorMessage returns the API server's message, with the errors of an invalid object sorted by field. Errors
+// for a map come in random order, which would cause a status write each time.
+func sortedAPIErrorMessage(err error) string {
 	var answer apierrors.APIStatus
 	if !errors.As(err, &answer) {
 		return err.Error()

@@ -26,7 +26,7 @@ func (e *Executor) dryRunImage(ctx context.Context, c *state.Cluster, step steps
 		return nil
 	}
 	w, from := e.writer(c), member.ClusterFor(c, s.Member)
-	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	pod, err := readLivePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (e *Executor) dryRunImage(ctx context.Context, c *state.Cluster, step steps
 	member.ChangeImage(tried, from, s.Version)
 	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
 	bypasses := err == nil && member.BypassesAdmission(pod, tried, from, s.Image)
-	if (bypasses || refusesPod(err)) && acceptsNewPod(ctx, w, c, s.Member, s.Version) {
+	if (bypasses || isPodRejection(err)) && wouldAcceptNewPod(ctx, w, c, s.Member, s.Version) {
 		err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RefuseImage(p, s.Image) })
 		if err != nil {
 			return err
@@ -50,13 +50,14 @@ func (e *Executor) dryRunImage(ctx context.Context, c *state.Cluster, step steps
 	return dryRunError(err, pod, step)
 }
 
-// acceptsNewPod reports whether the member can be given a new Pod with this version, and a dry run does not refuse it.
-func acceptsNewPod(ctx context.Context, w *writer, c *state.Cluster, member, version string) bool {
+// wouldAcceptNewPod reports whether the member can be given a new Pod with this version, and a dry run does not refuse
+// it.
+func wouldAcceptNewPod(ctx context.Context, w *writer, c *state.Cluster, member, version string) bool {
 	l, possible := drift.LaunchInNewPod(c, member, version)
 	if !possible {
 		return false
 	}
-	err := w.Create(ctx, launchedPod(c.Object, l), client.DryRunAll)
+	err := w.Create(ctx, buildMemberPod(c.Object, l), client.DryRunAll)
 	answer := dryrun.Classify(err)
 	return answer != dryrun.Refused && answer != dryrun.NamespaceGone && !isTransient(answer)
 }

@@ -305,7 +305,7 @@ func TestPatchPod_RejectedVersionIsNotRecorded(t *testing.T) {
 		}
 		return nil
 	}
-	_, err := w.operator.permit(t.Context(), c, steps.PatchPod{
+	_, err := w.operator.dryRunAndConfirmStep(t.Context(), c, steps.PatchPod{
 		Member: "demo-0", PodUID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: "3.7.3",
 		Image: member.Image(c, "3.7.3"),
 	})

@@ -25,18 +25,20 @@ type conflictError string
 func (e conflictError) Error() string { return string(e) }
 func (e conflictError) Unwrap() error { return ErrConflict }
 
-// belongsToOther returns an ErrConflict for an object that has a name that the cluster needs, but another owner.
-func belongsToOther(object string) error {
+// ownershipConflictError returns an ErrConflict for an object that has a name that the cluster needs, but another
+// owner.
+func ownershipConflictError(object string) error {
 	return conflictError(object + " belongs to something else: delete or rename it")
 }
 
-// errChanged means that something is no longer as the plan saw it: observe again.
+// errChanged means that an object or etcd has changed since the step was planned, so the cluster must be observed
+// again.
 var errChanged = errors.New("changed since it was observed")
 
 // errNoExecutor means that a step has no implementation. Such a step must not count as done.
 var errNoExecutor = errors.New("no executor for the step")
 
-func noExecutor(s steps.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s) }
+func noExecutorError(s steps.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s) }
 
 var errNamespaceGone = errors.New("the namespace is being deleted")
 
@@ -48,7 +50,7 @@ type RefusedError struct {
 	Problems reasons.Problems
 	// Live is true if the live state forbids the step. That state may soon change, or soon show up in the cache.
 	Live bool
-	// Cause is the error from etcd; see Later for when to retry.
+	// Cause is the error from etcd; see RetryDelayIfTransient for when to retry.
 	Cause error
 }
 
@@ -65,7 +67,7 @@ func (e *RefusedError) Error() string {
 // removal triggers an event.
 func beingDeletedError(obj client.Object) error {
 	return &RefusedError{Problems: reasons.Problems{
-		reasons.Wait(v1alpha1.ReasonWaiting, describe(obj)+" "+certs.BeingDeleted),
+		reasons.Wait(v1alpha1.ReasonWaiting, kindAndName(obj)+" "+certs.BeingDeleted),
 	}}
 }
 
@@ -73,12 +75,12 @@ func beingDeletedError(obj client.Object) error {
 // change (members are connected for 5 s, a learner is in sync).
 const etcdRetry = time.Second
 
-// Later reports whether the error only means "not yet", and how long to wait before retrying. Either etcd said so, or
-// something changed since it was observed. Neither is a failure.
-func Later(err error) (after time.Duration, later bool) {
+// RetryDelayIfTransient reports whether the error only means "not yet", and how long to wait before retrying. Either
+// etcd said so, or something changed since it was observed. Neither is a failure.
+func RetryDelayIfTransient(err error) (after time.Duration, later bool) {
 	if several, ok := err.(interface{ Unwrap() []error }); ok {
 		for _, e := range several.Unwrap() {
-			one, ok := Later(e)
+			one, ok := RetryDelayIfTransient(e)
 			if !ok {
 				return 0, false
 			}
@@ -91,7 +93,7 @@ func Later(err error) (after time.Duration, later bool) {
 		return 0, false
 	case NamespaceGone(err):
 		return time.Minute, true
-	case refusedForNow(err):
+	case isTemporaryEtcdRefusal(err):
 		return etcdRetry, true
 	case errors.Is(err, errChanged), apierrors.IsConflict(err), apierrors.IsAlreadyExists(err), apierrors.IsNotFound(err),
 		errors.Is(err, etcd.ErrExists), errors.Is(err, etcd.ErrNotLearner), errors.Is(err, etcd.ErrNotFound),
@@ -107,6 +109,6 @@ func NamespaceGone(err error) bool {
 	return errors.Is(err, errNamespaceGone) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
 }
 
-func notLeader(name string) error {
+func leaderUnreachableError(name string) error {
 	return fmt.Errorf("no connection to the leader %s: %w", name, errChanged)
 }

@@ -54,17 +54,19 @@ func NewExpectations(cached, live client.Reader, now func() time.Time) *Expectat
 // Wrote remembers a write for the cluster, with the object as the API server returned it.
 func (e *Expectations) Wrote(cluster client.ObjectKey, obj client.Object) {
 	e.add(cluster, obj, expectation{
-		uid: obj.GetUID(), version: versionOf(obj), terminating: obj.GetDeletionTimestamp() != nil, since: e.now(),
+		uid: obj.GetUID(), version: resourceVersionNumber(obj), terminating: obj.GetDeletionTimestamp() != nil,
+		since: e.now(),
 	})
 }
 
 // Deleted remembers a deletion that the API server accepted.
 func (e *Expectations) Deleted(cluster client.ObjectKey, obj client.Object) {
-	e.add(cluster, obj, expectation{uid: obj.GetUID(), version: versionOf(obj), deleted: true, since: e.now()})
+	e.add(cluster, obj, expectation{uid: obj.GetUID(), version: resourceVersionNumber(obj), deleted: true, since: e.now()})
 }
 
-// versionOf is the resource version as a number, which grows with every write (KEP-5504); 0 when there is none.
-func versionOf(obj client.Object) uint64 {
+// resourceVersionNumber is the resource version as a number, which grows with every write (KEP-5504); 0 when there is
+// none.
+func resourceVersionNumber(obj client.Object) uint64 {
 	version, err := strconv.ParseUint(obj.GetResourceVersion(), 10, 64)
 	if err != nil {
 		return 0
@@ -85,7 +87,7 @@ func (e *Expectations) add(cluster client.ObjectKey, obj client.Object, x expect
 // because a new cluster with the same name must not be planned on stale data. The watch event for that write triggers
 // the next call.
 func (e *Expectations) Forget(ctx context.Context, cluster client.ObjectKey) error {
-	unsettled, err := e.Unsettled(ctx, cluster)
+	unsettled, err := e.WriteMissingFromCache(ctx, cluster)
 	if err != nil || unsettled != "" {
 		return err
 	}
@@ -95,34 +97,34 @@ func (e *Expectations) Forget(ctx context.Context, cluster client.ObjectKey) err
 	return nil
 }
 
-// Unsettled describes a write that the cache does not show yet, or returns "" if there is none. It holds no lock during
-// API requests, so a slow response for one cluster does not block the others.
-func (e *Expectations) Unsettled(ctx context.Context, cluster client.ObjectKey) (string, error) {
+// WriteMissingFromCache describes a write that the cache does not show yet, or returns "" if there is none. It holds no
+// lock during API requests, so a slow response for one cluster does not block the others.
+func (e *Expectations) WriteMissingFromCache(ctx context.Context, cluster client.ObjectKey) (string, error) {
 	e.mu.Lock()
 	pending := maps.Clone(e.pending[cluster])
 	e.mu.Unlock()
 	for key, x := range pending {
-		settled, err := e.settled(ctx, key, x)
+		settled, err := e.isSatisfied(ctx, key, x)
 		if err != nil {
 			return "", err
 		}
 		if !settled {
 			return fmt.Sprintf("%s %s", key.kind.Elem().Name(), key.name.Name), nil
 		}
-		e.settle(cluster, key, x)
+		e.dropExpectation(cluster, key, x)
 	}
 	return "", nil
 }
 
-// Pending reports whether the cluster has a write that Unsettled has not seen in the cache yet.
+// Pending reports whether the cluster has a write that WriteMissingFromCache has not seen in the cache yet.
 func (e *Expectations) Pending(cluster client.ObjectKey) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return len(e.pending[cluster]) > 0
 }
 
-// settle drops an expectation, unless a later write has taken its place.
-func (e *Expectations) settle(cluster client.ObjectKey, key expectationKey, x expectation) {
+// dropExpectation drops an expectation, unless a later write has taken its place.
+func (e *Expectations) dropExpectation(cluster client.ObjectKey, key expectationKey, x expectation) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.pending[cluster][key] == x {
@@ -130,15 +132,15 @@ func (e *Expectations) settle(cluster client.ObjectKey, key expectationKey, x ex
 	}
 }
 
-func (e *Expectations) settled(ctx context.Context, key expectationKey, x expectation) (bool, error) {
-	seen, err := read(ctx, e.cached, key)
-	if err != nil || x.shownBy(seen) {
+func (e *Expectations) isSatisfied(ctx context.Context, key expectationKey, x expectation) (bool, error) {
+	seen, err := getObjectOrNil(ctx, e.cached, key)
+	if err != nil || x.isVisibleIn(seen) {
 		return err == nil, err
 	}
-	if e.now().Sub(x.since) < x.patience(seen) {
+	if e.now().Sub(x.since) < x.cacheWaitLimit(seen) {
 		return false, nil
 	}
-	now, err := read(ctx, e.live, key)
+	now, err := getObjectOrNil(ctx, e.live, key)
 	if err != nil {
 		return false, err
 	}
@@ -148,12 +150,12 @@ func (e *Expectations) settled(ctx context.Context, key expectationKey, x expect
 	}
 	gone := now == nil || now.GetUID() != x.uid
 	caughtUp := (seen == nil && now == nil) || (seen != nil && now != nil && seen.GetUID() == now.GetUID())
-	return (gone && caughtUp) || (seen == nil && now != nil && x.shownBy(now) && lacksClusterLabel(now)), nil
+	return (gone && caughtUp) || (seen == nil && now != nil && x.isVisibleIn(now) && lacksClusterLabel(now)), nil
 }
 
-// patience is how long to wait for the cache before asking the API server. A terminating object that the cache lacks is
-// probably gone, and no event will follow.
-func (x expectation) patience(cached client.Object) time.Duration {
+// cacheWaitLimit is how long to wait for the cache before asking the API server. A terminating object that the cache
+// lacks is probably gone, and no event will follow.
+func (x expectation) cacheWaitLimit(cached client.Object) time.Duration {
 	if x.terminating && cached == nil {
 		return 0
 	}
@@ -167,23 +169,23 @@ func lacksClusterLabel(obj client.Object) bool {
 	return !labelled
 }
 
-// shownBy reports whether the object, as it was read, includes the write.
-func (x expectation) shownBy(obj client.Object) bool {
+// isVisibleIn reports whether the object, as it was read, includes the write.
+func (x expectation) isVisibleIn(obj client.Object) bool {
 	switch {
 	case obj == nil:
 		return x.deleted
 	case obj.GetUID() != x.uid:
 		// This is another object of the same name. Only the resource version says whether it is older or newer than the
 		// object that the operator wrote.
-		return versionOf(obj) > x.version
+		return resourceVersionNumber(obj) > x.version
 	case x.deleted:
 		return obj.GetDeletionTimestamp() != nil
 	default:
-		return versionOf(obj) >= x.version
+		return resourceVersionNumber(obj) >= x.version
 	}
 }
 
-func read(ctx context.Context, reader client.Reader, key expectationKey) (client.Object, error) {
+func getObjectOrNil(ctx context.Context, reader client.Reader, key expectationKey) (client.Object, error) {
 	obj, ok := reflect.New(key.kind.Elem()).Interface().(client.Object)
 	if !ok {
 		return nil, fmt.Errorf("%s is not a Kubernetes object", key.kind)

@@ -43,7 +43,7 @@ func terminating(p *corev1.Pod) *corev1.Pod {
 	return p
 }
 
-func TestUnsettled(t *testing.T) {
+func TestWriteMissingFromCache(t *testing.T) {
 	wrote := func(e *Expectations, p *corev1.Pod) { e.Wrote(client.ObjectKey{Name: "demo"}, p) }
 	deleted := func(e *Expectations, p *corev1.Pod) { e.Deleted(client.ObjectKey{Name: "demo"}, p) }
 	tests := map[string]struct {
@@ -83,7 +83,7 @@ func TestUnsettled(t *testing.T) {
 			e := NewExpectations(&view{test.cached}, &view{test.live}, func() time.Time { return now })
 			test.did(e, test.what)
 			now = now.Add(test.after)
-			unsettled, err := e.Unsettled(context.Background(), client.ObjectKey{Name: "demo"})
+			unsettled, err := e.WriteMissingFromCache(context.Background(), client.ObjectKey{Name: "demo"})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -94,10 +94,10 @@ func TestUnsettled(t *testing.T) {
 	}
 }
 
-func TestUnsettledOfAnotherCluster(t *testing.T) {
+func TestWriteMissingFromCacheOfAnotherCluster(t *testing.T) {
 	e := NewExpectations(&view{}, &view{}, func() time.Time { return time.Unix(0, 0) })
 	e.Wrote(client.ObjectKey{Name: "demo"}, pod("a", "10"))
-	if unsettled, _ := e.Unsettled(context.Background(), client.ObjectKey{Name: "other"}); unsettled != "" {
+	if unsettled, _ := e.WriteMissingFromCache(context.Background(), client.ObjectKey{Name: "other"}); unsettled != "" {
 		t.Errorf("a write for demo blocks another cluster: %s", unsettled)
 	}
 }
@@ -110,7 +110,7 @@ func TestExpectations_DeletedCluster(t *testing.T) {
 	if err := e.Forget(context.Background(), demo); err != nil {
 		t.Fatal(err)
 	}
-	if unsettled, _ := e.Unsettled(context.Background(), demo); unsettled == "" {
+	if unsettled, _ := e.WriteMissingFromCache(context.Background(), demo); unsettled == "" {
 		t.Error("nothing is awaited: a new cluster of the same name would be reconciled before the cache shows this write")
 	}
 	cached.pod = pod("a", "10")

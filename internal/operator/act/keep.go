@@ -40,15 +40,15 @@ func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.App
 		own := network.IncludeStandIn(network.MemberService(w.cluster, slot), s.StandIn && slot == 0)
 		forClients(network.AwaitNextPod(own, slices.Contains(s.Terminating, slot)), slices.Contains(s.Avoid, slot))
 	}
-	err := applyEach(ctx, w, desired)
+	err := applyEachService(ctx, w, desired)
 	for _, a := range s.Aliases {
 		alias := network.Steer(network.AliasService(w.cluster, a.Name, a.Headless), len(s.Avoid) > 0)
-		desired, err = append(desired, alias), errors.Join(err, applyAlias(ctx, w, alias))
+		desired, err = append(desired, alias), errors.Join(err, applyAliasService(ctx, w, alias))
 	}
 	if err != nil || !s.Prune {
 		return err
 	}
-	return w.eachOtherService(ctx, desired, func(svc *corev1.Service) error {
+	return w.forEachUndesiredService(ctx, desired, func(svc *corev1.Service) error {
 		slot, ofMember := metadata.ParseSlot(w.cluster.Name, svc.Name)
 		switch {
 		case ofMember:
@@ -60,8 +60,8 @@ func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.App
 	})
 }
 
-// eachOtherService calls do for the cluster's Services that are neither desired nor being deleted.
-func (w *writer) eachOtherService(
+// forEachUndesiredService calls do for the cluster's Services that are neither desired nor being deleted.
+func (w *writer) forEachUndesiredService(
 	ctx context.Context, desired []*corev1.Service, do func(*corev1.Service) error,
 ) error {
 	var list corev1.ServiceList
@@ -80,16 +80,16 @@ func (w *writer) eachOtherService(
 	return failed
 }
 
-// applyAlias creates or updates an alias, a Service that gives the cluster another name. It leaves a Service alone that
-// someone else, such as Helm, has created since the observation.
-func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
+// applyAliasService creates or updates an alias, a Service that gives the cluster another name. It leaves a Service
+// alone that someone else, such as Helm, has created since the observation.
+func applyAliasService(ctx context.Context, w *writer, alias *corev1.Service) error {
 	var seen corev1.Service
 	switch err := w.Get(ctx, client.ObjectKeyFromObject(alias), &seen); {
 	case apierrors.IsNotFound(err):
 		owned.Record(alias)
 		return client.IgnoreAlreadyExists(w.create(ctx, alias))
 	case err != nil:
-		return fmt.Errorf("read %s: %w", describe(alias), err)
+		return fmt.Errorf("read %s: %w", kindAndName(alias), err)
 	case !network.IsAliasOf(w.cluster, &seen):
 		return nil
 	case (alias.Spec.ClusterIP == corev1.ClusterIPNone) != (seen.Spec.ClusterIP == corev1.ClusterIPNone):
@@ -99,9 +99,9 @@ func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
 	}
 }
 
-// applyEach applies every Service, even if one fails: a client Service that the user's edits made invalid must not keep
-// the members from getting their Services. An unresponsive webhook is waited for once, not for each Service.
-func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error {
+// applyEachService applies every Service, even if one fails: a client Service that the user's edits made invalid must
+// not keep the members from getting their Services. An unresponsive webhook is waited for once, not for each Service.
+func applyEachService(ctx context.Context, w *writer, desired []*corev1.Service) error {
 	var refused, waiting error
 	for _, d := range desired {
 		began := w.expect.now()
@@ -123,8 +123,8 @@ func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error 
 
 func applyNetworkPolicy(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyNetworkPolicy) error {
 	if !s.Wanted {
-		return errors.Join(w.removeOwn(ctx, network.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
-			w.removeOwn(ctx, network.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))
+		return errors.Join(w.deleteIfOwned(ctx, network.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
+			w.deleteIfOwned(ctx, network.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))
 	}
 	if err := w.apply(ctx, network.NetworkPolicy(w.cluster, c.OperatorNamespace, s.HTTPPorts...)); err != nil {
 		return err
@@ -132,8 +132,8 @@ func applyNetworkPolicy(ctx context.Context, w *writer, c *state.Cluster, s step
 	return w.apply(ctx, network.ArchiverPolicy(w.cluster, c.OperatorNamespace))
 }
 
-// removeOwn deletes an object that the cluster owns, if it is there.
-func (w *writer) removeOwn(ctx context.Context, name string, seen client.Object) error {
+// deleteIfOwned deletes an object that the cluster owns, if it is there.
+func (w *writer) deleteIfOwned(ctx context.Context, name string, seen client.Object) error {
 	err := w.Get(ctx, clientKey(w.cluster.Namespace, name), seen)
 	switch {
 	case apierrors.IsNotFound(err):

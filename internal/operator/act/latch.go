@@ -20,16 +20,16 @@ import (
 func (e *Executor) beginBootstrap(ctx context.Context, c *state.Cluster, s steps.CreateLatch) error {
 	l := records.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
 	l.Since, l.Origin = c.Now, restores.DescribeOrigin(nil, c.Now)
-	return createLatch(ctx, e.writer(c), l)
+	return createBootstrapRecord(ctx, e.writer(c), l)
 }
 
-func restoreLatch(ctx context.Context, w *writer, c *state.Cluster, s steps.RestoreLatch) error {
+func recreateBootstrapRecord(ctx context.Context, w *writer, c *state.Cluster, s steps.RestoreLatch) error {
 	s.Latch.Since = c.Now
-	return createLatch(ctx, w, s.Latch)
+	return createBootstrapRecord(ctx, w, s.Latch)
 }
 
 func restartBootstrap(ctx context.Context, w *writer, c *state.Cluster, s steps.RestartBootstrap) error {
-	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
+	return updateBootstrapRecord(ctx, w, c, func(old *state.Latch) state.Latch {
 		token := state.Token(state.BaseToken(old.Token), s.Generation)
 		l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
@@ -39,26 +39,26 @@ func restartBootstrap(ctx context.Context, w *writer, c *state.Cluster, s steps.
 	})
 }
 
-func without(ids, others []uint64) []uint64 {
+func withoutIDs(ids, others []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return slices.Contains(others, id) })
 }
 
-func setVersion(l *state.Latch, version string) {
+func setEtcdVersion(l *state.Latch, version string) {
 	l.Version = version
-	lowerLogSince(l, releases.Minor(version))
+	recordOldestRaftLogVersion(l, releases.Minor(version))
 }
 
-// lowerLogSince records in the latch that the members' raft logs may get entries from this minor version of etcd, if it
-// is older than the recorded one.
-func lowerLogSince(l *state.Latch, minor string) {
+// recordOldestRaftLogVersion records in the bootstrap record (the latch ConfigMap) that the members' raft logs may get
+// entries from this minor version of etcd, if it is older than the recorded one.
+func recordOldestRaftLogVersion(l *state.Latch, minor string) {
 	if releases.Older(minor, l.LogSince) {
 		l.LogSince, l.Snapshots = minor, nil
 	}
 }
 
-// createLatch creates the latch, the ConfigMap with the cluster's identity. The creation is exclusive: when two
-// operators try, one wins and the other observes again.
-func createLatch(ctx context.Context, w *writer, l state.Latch) error {
+// createBootstrapRecord creates the bootstrap record (state.Latch), the ConfigMap with the cluster's identity. The
+// creation is exclusive: when two operators try, one wins and the other observes again.
+func createBootstrapRecord(ctx context.Context, w *writer, l state.Latch) error {
 	err := w.create(ctx, records.Latch(w.cluster, l))
 	if !apierrors.IsAlreadyExists(err) {
 		return err
@@ -78,10 +78,12 @@ func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 	return err
 }
 
-// changeLatch applies change to the latch (the ConfigMap with the cluster's identity) as it was observed, not as the
-// cache holds it by now, and writes that at the observed resource version: when two operators try, one wins and the
-// other observes again.
-func changeLatch(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Latch) state.Latch) error {
+// updateBootstrapRecord applies change to the bootstrap record (the ConfigMap with the cluster's identity) as it was
+// observed, not as the cache holds it by now, and writes that at the observed resource version: when two operators try,
+// one wins and the other observes again.
+func updateBootstrapRecord(
+	ctx context.Context, w *writer, c *state.Cluster, change func(*state.Latch) state.Latch,
+) error {
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}

@@ -61,16 +61,16 @@ func TestTrimLaunched_LatchChangedMeanwhile(t *testing.T) {
 func TestCreateLatch_AdvisesRestoringLabel(t *testing.T) {
 	w := memberWorld(t)
 	c, e := w.observe(), w.operator
-	w.changeLatch(func(cm *corev1.ConfigMap) { cm.Labels = nil })
+	w.updateBootstrapRecord(func(cm *corev1.ConfigMap) { cm.Labels = nil })
 	again := *c.Latch
 	again.UID, again.ResourceVersion = "", ""
-	err := createLatch(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, again)
+	err := createBootstrapRecord(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, again)
 	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), "is missing the label quorate.dev/cluster=demo: restore it") {
 		t.Errorf("error %v, want a conflict that says to restore the label", err)
 	}
 }
 
-func (w *world) changeLatch(change func(*corev1.ConfigMap)) {
+func (w *world) updateBootstrapRecord(change func(*corev1.ConfigMap)) {
 	w.t.Helper()
 	var cm corev1.ConfigMap
 	if err := w.api.Get(w.t.Context(), client.ObjectKey{Namespace: "shop", Name: metadata.LatchName("demo")}, &cm); err != nil {

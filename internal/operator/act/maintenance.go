@@ -19,20 +19,20 @@ import (
 
 // compact compacts the history of all members.
 func (e *Executor) compact(ctx context.Context, c *state.Cluster, s steps.Compact) error {
-	asked, err := e.clientForChange(c, s)
+	asked, err := e.clientForMembershipChange(c, s)
 	if err != nil {
 		return err
 	}
 	revision := state.CompactionRevision(c.Etcd.History.Revision, s.Keep)
-	e.inBackground(ctx, c, observe.CompactionKey, s, func(ctx context.Context) error {
+	e.startBackgroundCall(ctx, c, observe.CompactionKey, s, func(ctx context.Context) error {
 		return asked.Compact(ctx, revision)
 	})
 	return nil
 }
 
-// padLog appends filler entries to the raft log, through the healthy voters. A failure only causes a new observation,
-// because it means that a member has stopped, or that there is an election.
-func (e *Executor) padLog(ctx context.Context, c *state.Cluster, s steps.PadLog) error {
+// padRaftLog appends filler entries to the raft log, through the healthy voters. A failure only causes a new
+// observation, because it means that a member has stopped, or that there is an election.
+func (e *Executor) padRaftLog(ctx context.Context, c *state.Cluster, s steps.PadLog) error {
 	var voters []etcd.Client
 	for _, m := range c.HealthyVoters() {
 		client, err := e.connect(c, m)
@@ -60,9 +60,9 @@ func (e *Executor) addRaftEntry(ctx context.Context, c *state.Cluster, s steps.A
 	return nil
 }
 
-// hashData starts hashing the members' data in the background, so that it can be compared. Unlike inBackground, it logs
-// nothing, because a busy cluster is sampled several times a minute.
-func (e *Executor) hashData(_ context.Context, c *state.Cluster, s steps.HashData) error {
+// startHashingData starts hashing the members' data in the background, so that it can be compared. Unlike
+// startBackgroundCall, it logs nothing, because a busy cluster is sampled several times a minute.
+func (e *Executor) startHashingData(_ context.Context, c *state.Cluster, s steps.HashData) error {
 	call, err := e.Observer.Hashes(c).Prepare(c, s.Task, e.connect)
 	if err == nil {
 		e.Operations.Start(c.Object.Namespace+"/"+c.Object.Name, s.Task.Key, call)
@@ -80,7 +80,7 @@ func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *
 	}
 	count := func(obj metav1.Object) {
 		if !m.AwaitsDefragmentation() && len(c.Etcd.Alarms) == 0 {
-			countAttempt(obj, metadata.AnnotationDefragmentationRestart, c.Now, "")
+			addAttemptToBackoff(obj, metadata.AnnotationDefragmentationRestart, c.Now, "")
 		}
 	}
 	if m.Volume == nil {
@@ -109,13 +109,15 @@ func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s steps.Def
 		return err
 	}
 	size := m.Probe.DBSize
-	e.inBackground(ctx, c, string(s.PodUID), s, func(ctx context.Context) error { return client.Defragment(ctx, size) })
+	e.startBackgroundCall(ctx, c, string(s.PodUID), s, func(ctx context.Context) error {
+		return client.Defragment(ctx, size)
+	})
 	return nil
 }
 
-// inBackground starts a call unless it is already running, and logs its result. Such a call takes minutes, and in the
-// background it blocks no other cluster. Its completion wakes the reconciler.
-func (e *Executor) inBackground(
+// startBackgroundCall starts a call unless it is already running, and logs its result. Such a call takes minutes, and
+// in the background it blocks no other cluster. Its completion wakes the reconciler.
+func (e *Executor) startBackgroundCall(
 	ctx context.Context, c *state.Cluster, key string, step steps.Step, call func(context.Context) error,
 ) {
 	logger := log.FromContext(ctx)

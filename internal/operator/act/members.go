@@ -31,16 +31,16 @@ func clientKey(namespace, name string) client.ObjectKey {
 // startMembers creates volumes and Pods. A member that never had a volume (or Pod, when ephemeral) is first recorded as
 // launched in the latch, the ConfigMap with the cluster's identity. From then on, a missing volume means lost data.
 func startMembers(ctx context.Context, w *writer, c *state.Cluster, s steps.StartMembers) error {
-	latch, err := recordLaunched(ctx, w, c, firstLaunchIDs(s.Members))
+	latch, err := recordLaunchedMembers(ctx, w, c, neverStartedMemberIDs(s.Members))
 	if err != nil {
 		return err
 	}
-	nothing, err := startEach(ctx, w, s.Members)
-	return errors.Join(err, withdrawLaunched(ctx, w, latch, nothing))
+	nothing, err := startEachMember(ctx, w, s.Members)
+	return errors.Join(err, unrecordLaunchedMembers(ctx, w, latch, nothing))
 }
 
-// firstLaunchIDs are the IDs of members that never had a volume (or Pod, when ephemeral).
-func firstLaunchIDs(launches []steps.Launch) []uint64 {
+// neverStartedMemberIDs are the IDs of members that never had a volume (or Pod, when ephemeral).
+func neverStartedMemberIDs(launches []steps.Launch) []uint64 {
 	var ids []uint64
 	for _, l := range launches {
 		if l.First {
@@ -50,29 +50,29 @@ func firstLaunchIDs(launches []steps.Launch) []uint64 {
 	return ids
 }
 
-// startEach starts the members in sequence. It returns the IDs of the new members for which certainly nothing was
+// startEachMember starts the members in sequence. It returns the IDs of the new members for which certainly nothing was
 // created. A failure does not block the others, unless it was slow: they would wait for the same unresponsive webhook.
-func startEach(ctx context.Context, w *writer, launches []steps.Launch) (nothing []uint64, err error) {
+func startEachMember(ctx context.Context, w *writer, launches []steps.Launch) (nothing []uint64, err error) {
 	var errs []error
 	silent := false
 	for i, l := range launches {
 		if silent || ctx.Err() != nil {
-			return append(nothing, firstLaunchIDs(launches[i:])...), errors.Join(append(errs, ctx.Err())...)
+			return append(nothing, neverStartedMemberIDs(launches[i:])...), errors.Join(append(errs, ctx.Err())...)
 		}
 		began := w.expect.now()
 		created, err := startMember(ctx, w, l)
 		errs = append(errs, err)
 		silent = w.failedSlowly(began, err)
-		if l.First && !created && rejected(err) {
+		if l.First && !created && isDefiniteRejection(err) {
 			nothing = append(nothing, l.Incarnation.MemberID)
 		}
 	}
 	return nothing, errors.Join(errs...)
 }
 
-// recordLaunched adds the IDs to the latch ConfigMap's list of members that have been given a volume (or Pod, when
-// ephemeral). It drops the IDs of members that no longer exist, and returns the updated latch.
-func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint64) (*state.Latch, error) {
+// recordLaunchedMembers adds the IDs to the latch ConfigMap's list of members that have been given a volume (or Pod,
+// when ephemeral). It drops the IDs of members that no longer exist, and returns the updated latch.
+func recordLaunchedMembers(ctx context.Context, w *writer, c *state.Cluster, ids []uint64) (*state.Latch, error) {
 	if c.Latch == nil {
 		return nil, fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
@@ -85,7 +85,7 @@ func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint
 	})
 	latch.Launched = append(latch.Launched, ids...)
 	cm := records.Latch(w.cluster, latch)
-	ctx, cancel := withAnswerTimeout(ctx)
+	ctx, cancel := withDetachedWriteTimeout(ctx)
 	defer cancel()
 	if err := w.update(ctx, cm); err != nil {
 		return nil, err
@@ -94,29 +94,30 @@ func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint
 	return &latch, nil
 }
 
-// withdrawLaunched removes from the latch ConfigMap's list of launched members the IDs for which the API server
+// unrecordLaunchedMembers removes from the latch ConfigMap's list of launched members the IDs for which the API server
 // certainly created nothing. It does so even when the time for the reconcile is over, because an ID on record without
 // data counts as lost data.
-func withdrawLaunched(ctx context.Context, w *writer, latch *state.Latch, ids []uint64) error {
+func unrecordLaunchedMembers(ctx context.Context, w *writer, latch *state.Latch, ids []uint64) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	ctx, cancel := withAnswerTimeout(ctx)
+	ctx, cancel := withDetachedWriteTimeout(ctx)
 	defer cancel()
-	latch.Launched = without(latch.Launched, ids)
+	latch.Launched = withoutIDs(latch.Launched, ids)
 	return w.update(ctx, records.Latch(w.cluster, *latch))
 }
 
-// rejected reports whether the API server certainly created nothing: because of a quota, a policy, an invalid object, a
-// name that is taken, too many requests, or a webhook that could not be reached (admission comes before storage).
-func rejected(err error) bool {
+// isDefiniteRejection reports whether the API server certainly created nothing: because of a quota, a policy, an
+// invalid object, a name that is taken, too many requests, or a webhook that could not be reached (admission comes
+// before storage).
+func isDefiniteRejection(err error) bool {
 	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) ||
-		apierrors.IsTooManyRequests(err) || errors.Is(err, ErrConflict) || webhookDown(err)
+		apierrors.IsTooManyRequests(err) || errors.Is(err, ErrConflict) || isWebhookUnreachable(err)
 }
 
-// webhookDown reports whether a request failed because an admission webhook could not be called. The API server then
-// stores nothing.
-func webhookDown(err error) bool {
+// isWebhookUnreachable reports whether a request failed because an admission webhook could not be called. The API
+// server then stores nothing.
+func isWebhookUnreachable(err error) bool {
 	return apierrors.IsInternalError(err) && strings.Contains(err.Error(), "failed calling webhook")
 }
 
@@ -124,12 +125,12 @@ func webhookDown(err error) bool {
 // the Pod. The names are fixed for each member ID, so nothing is ever created twice. It reports whether something that
 // holds data was, or may have been, created. Once begun, it is not cut short.
 func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, err error) {
-	ctx, cancel := withAnswerTimeout(ctx)
+	ctx, cancel := withDetachedWriteTimeout(ctx)
 	defer cancel()
 	if l.Start.HeldClass != nil {
-		pod := podWithOwnClass(w.cluster, l)
-		if err := w.Create(ctx, pod, client.DryRunAll); refusesPod(err) {
-			return false, fmt.Errorf("create %s: %w", describe(pod), err)
+		pod := podWithOwnPriorityClass(w.cluster, l)
+		if err := w.Create(ctx, pod, client.DryRunAll); isPodRejection(err) {
+			return false, fmt.Errorf("create %s: %w", kindAndName(pod), err)
 		}
 	}
 	switch {
@@ -137,7 +138,7 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 	case l.First:
 		volume := member.Volume(member.WithTemplate(w.cluster, l.Start.Template), l.Incarnation)
 		if err := createWithRetry(ctx, w, volume); err != nil {
-			return false, ownedByOther(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
+			return false, explainAlreadyExists(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
 		}
 		created = true
 		if l.Start.CheckOnlyClassless && ptr.Deref(volume.Spec.StorageClassName, "") != "" {
@@ -154,19 +155,19 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 			return true, err
 		}
 	}
-	if err := w.create(ctx, launchedPod(w.cluster, l)); err != nil {
-		err = ownedByOther(ctx, w, err, &corev1.Pod{}, metadata.MemberName(w.cluster.Name, l.Incarnation.Slot))
-		recordStillUnused(ctx, w, l, err)
+	if err := w.create(ctx, buildMemberPod(w.cluster, l)); err != nil {
+		err = explainAlreadyExists(ctx, w, err, &corev1.Pod{}, metadata.MemberName(w.cluster.Name, l.Incarnation.Slot))
+		markVolumeUnusedIfPodRejected(ctx, w, l, err)
 		return created, err
 	}
 	return true, nil
 }
 
-// recordStillUnused marks the PVC of an initial member as never used, if its Pod was certainly not created. A policy
-// may reject the image, and the user may then choose another minor version of etcd. Without the mark, the operator
-// would hold that version back.
-func recordStillUnused(ctx context.Context, w *writer, l steps.Launch, failure error) {
-	if !rejected(failure) || l.Volume == "" || l.Start.Existing || (!l.First && !l.Unused) {
+// markVolumeUnusedIfPodRejected marks the PVC of an initial member as never used, if its Pod was certainly not created.
+// A policy may reject the image, and the user may then choose another minor version of etcd. Without the mark, the
+// operator would hold that version back.
+func markVolumeUnusedIfPodRejected(ctx context.Context, w *writer, l steps.Launch, failure error) {
+	if !isDefiniteRejection(failure) || l.Volume == "" || l.Start.Existing || (!l.First && !l.Unused) {
 		return
 	}
 	if err := changeVolume(ctx, w.uncached(), l.Volume, member.RecordUnused); err != nil {
@@ -186,8 +187,8 @@ func createWithRetry(ctx context.Context, w *writer, obj client.Object) error {
 	return err
 }
 
-// launchedPod returns the Pod to create for a member's launch.
-func launchedPod(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
+// buildMemberPod returns the Pod to create for a member's launch.
+func buildMemberPod(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 	pod := member.Pod(c, l.Incarnation, l.Start)
 	if l.First || l.Unused {
 		member.MarkUnused(pod)
@@ -196,12 +197,12 @@ func launchedPod(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 }
 
 // checkVolumeUsable returns an error unless a member may start on the PVC. The PVC is read live, because the cache may
-// predate the removal of its member, and a retired volume is never started. (If it is retired right after this, raft
-// still rejects the member.) The PVC must also belong to the etcd cluster that the latch ConfigMap identifies: after a
-// recovery, members of the lost cluster must not start alongside the new one, and their PVCs are retired only a moment
-// later.
+// predate the removal of its member, and a removed member's volume (a retired volume) is never started. (If the member
+// is removed right after this check, raft still rejects the member.) The PVC must also belong to the etcd cluster that
+// the latch ConfigMap identifies: after a recovery, members of the lost cluster must not start alongside the new one,
+// and their PVCs are retired only a moment later.
 func checkVolumeUsable(ctx context.Context, w *writer, l steps.Launch) error {
-	pvc, latch, err := pvcAndLatch(ctx, w, l.Volume)
+	pvc, latch, err := readPVCAndBootstrapRecord(ctx, w, l.Volume)
 	if err != nil {
 		return err
 	}
@@ -221,9 +222,11 @@ func checkVolumeUsable(ctx context.Context, w *writer, l steps.Launch) error {
 	return nil
 }
 
-// pvcAndLatch reads the PVC and the latch ConfigMap from the API server. The requests run in parallel, because the API
-// server is busy right after a Pod has stopped.
-func pvcAndLatch(ctx context.Context, w *writer, volume string) (*corev1.PersistentVolumeClaim, state.Latch, error) {
+// readPVCAndBootstrapRecord reads the PVC and the latch ConfigMap from the API server. The requests run in parallel,
+// because the API server is busy right after a Pod has stopped.
+func readPVCAndBootstrapRecord(
+	ctx context.Context, w *writer, volume string,
+) (*corev1.PersistentVolumeClaim, state.Latch, error) {
 	var pvc corev1.PersistentVolumeClaim
 	var cm corev1.ConfigMap
 	var pvcErr, latchErr error
@@ -246,8 +249,8 @@ func pvcAndLatch(ctx context.Context, w *writer, volume string) (*corev1.Persist
 	return &pvc, latch, nil
 }
 
-// ownedByOther turns AlreadyExists into ErrConflict when the object that exists is not the cluster's.
-func ownedByOther(ctx context.Context, w *writer, err error, seen client.Object, name string) error {
+// explainAlreadyExists turns AlreadyExists into ErrConflict when the object that exists is not the cluster's.
+func explainAlreadyExists(ctx context.Context, w *writer, err error, seen client.Object, name string) error {
 	if !apierrors.IsAlreadyExists(err) {
 		return err
 	}
@@ -266,7 +269,7 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 	pod := &corev1.Pod{}
 	pod.Namespace, pod.Name = c.Object.Namespace, s.Name
 	pod.UID = s.UID
-	pod.ResourceVersion = podVersion(c, s.UID)
+	pod.ResourceVersion = observedPodResourceVersion(c, s.UID)
 	if s.Volume != "" {
 		err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
 		if err != nil {
@@ -290,7 +293,7 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 	return changeVolume(ctx, w, s.Unused, member.RecordUnused) // only now, because the Pod could still have started
 }
 
-func podVersion(c *state.Cluster, uid types.UID) string {
+func observedPodResourceVersion(c *state.Cluster, uid types.UID) string {
 	for _, p := range c.Leftovers.Pods {
 		if p.UID == uid {
 			return p.ResourceVersion

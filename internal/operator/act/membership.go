@@ -25,15 +25,15 @@ import (
 func (e *Executor) changeMembership(
 	ctx context.Context, c *state.Cluster, step steps.Step, send func(asked etcd.Client) error,
 ) error {
-	asked, err := e.clientForChange(c, step)
+	asked, err := e.clientForMembershipChange(c, step)
 	if err != nil {
 		return err
 	}
-	if err := e.checkMemberList(ctx, c, asked); err != nil {
+	if err := e.checkMemberListUnchanged(ctx, c, asked); err != nil {
 		return err
 	}
 	if err := send(asked); err != nil {
-		return e.reportRefusal(c, step, fmt.Errorf("%s: %w", step, err))
+		return e.explainLastingRefusal(c, step, fmt.Errorf("%s: %w", step, err))
 	}
 	return nil
 }
@@ -57,8 +57,8 @@ func (e *Executor) cancelDowngrade(ctx context.Context, c *state.Cluster, s step
 func (e *Executor) enableDowngrade(ctx context.Context, c *state.Cluster, s steps.EnableDowngrade) error {
 	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error {
 		if releases.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
-			err := changeLatch(ctx, e.writer(c), c, func(l *state.Latch) state.Latch {
-				lowerLogSince(l, s.Target)
+			err := updateBootstrapRecord(ctx, e.writer(c), c, func(l *state.Latch) state.Latch {
+				recordOldestRaftLogVersion(l, s.Target)
 				l.Snapshots, l.Saving = nil, s.Save
 				return *l
 			})
@@ -70,22 +70,22 @@ func (e *Executor) enableDowngrade(ctx context.Context, c *state.Cluster, s step
 	})
 }
 
-// clientForChange connects to the member that should get the step's request. That is normally the leader, whose view of
-// who is connected counts. When the leader itself is to be removed, or does not answer the operator, it is another
-// voter, which forwards the change (server/etcdserver/server.go, configure and PromoteMember). Only the leader can hand
-// over the leadership.
-func (e *Executor) clientForChange(c *state.Cluster, step steps.Step) (etcd.Client, error) {
+// clientForMembershipChange connects to the member that should get the step's request. That is normally the leader,
+// whose view of who is connected counts. When the leader itself is to be removed, or does not answer the operator, it
+// is another voter, which forwards the change (server/etcdserver/server.go, configure and PromoteMember). Only the
+// leader can hand over the leadership.
+func (e *Executor) clientForMembershipChange(c *state.Cluster, step steps.Step) (etcd.Client, error) {
 	leader := c.MemberByID(c.Etcd.Leader)
 	runs := leader != nil && leader.Pod != nil && leader.Pod.IP != ""
 	_, transfers := step.(steps.MoveLeader)
 	s, removes := step.(steps.RemoveMember)
 	switch {
 	case transfers && !runs:
-		return nil, notLeader(metadata.FormatID(c.Etcd.Leader))
+		return nil, leaderUnreachableError(metadata.FormatID(c.Etcd.Leader))
 	case !transfers && (!runs || !leader.Probe.Answered), removes && s.ID == c.Etcd.Leader:
 		followers := healthyFollowers(c)
 		if len(followers) == 0 {
-			return nil, notLeader(metadata.FormatID(c.Etcd.Leader))
+			return nil, leaderUnreachableError(metadata.FormatID(c.Etcd.Leader))
 		}
 		return e.connect(c, followers[0])
 	default:
@@ -125,14 +125,14 @@ func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, s steps.Add
 		return err
 	}
 	return e.changeMembership(ctx, c, s, func(asked etcd.Client) error {
-		return e.askOthers(c, add(asked), healthyFollowers(c), add)
+		return e.retryOnOtherMembers(c, add(asked), healthyFollowers(c), add)
 	})
 }
 
-// askOthers sends a change to one member after another, for as long as the answer is etcd.ErrLater. Each member judges
-// by its own connections, and can count a working peer as disconnected: a request that fails after the peer has
-// connected counts against it until it connects again (server/etcdserver/api/rafthttp, peerStatus).
-func (e *Executor) askOthers(
+// retryOnOtherMembers sends a change to one member after another, for as long as the answer is etcd.ErrLater. Each
+// member judges by its own connections, and can count a working peer as disconnected: a request that fails after the
+// peer has connected counts against it until it connects again (server/etcdserver/api/rafthttp, peerStatus).
+func (e *Executor) retryOnOtherMembers(
 	c *state.Cluster, answer error, others []state.Member, send func(etcd.Client) error,
 ) error {
 	for _, m := range others {
@@ -162,10 +162,10 @@ func (e *Executor) connect(c *state.Cluster, m state.Member) (etcd.Client, error
 	return client, nil
 }
 
-// checkMemberList returns an error unless the membership is still the one that the plan observed. It lists
+// checkMemberListUnchanged returns an error unless the membership is still the one that the plan observed. It lists
 // linearizably, right before the change. If another change slips in after that, raft refuses ours (it allows one at a
 // time), and so does max-learners.
-func (e *Executor) checkMemberList(ctx context.Context, c *state.Cluster, leader etcd.Client) error {
+func (e *Executor) checkMemberListUnchanged(ctx context.Context, c *state.Cluster, leader etcd.Client) error {
 	list, err := leader.Members(ctx)
 	if err != nil {
 		return fmt.Errorf("list the members: %w", err)

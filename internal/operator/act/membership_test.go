@@ -100,7 +100,7 @@ func TestTransferLeadership_WithUnmanagedMember(t *testing.T) {
 			}
 			dialer := &remembered{cluster: c, foreign: row.listed}
 			err := (&Executor{Etcd: dialer}).execute(t.Context(), c, steps.MoveLeader{FromID: b.ID(0), ToID: b.ID(1)})
-			if _, later := Later(err); !slices.Equal(dialer.asked, row.want) || (row.want == nil) != later {
+			if _, later := RetryDelayIfTransient(err); !slices.Equal(dialer.asked, row.want) || (row.want == nil) != later {
 				t.Errorf("the leadership went to %v (%v), want %v", dialer.asked, err, row.want)
 			}
 		})

@@ -11,11 +11,11 @@ import (
 // clusterMemory is what the executor remembers about one cluster. The reconciles of a cluster never overlap, and
 // background operations do not use it, so it needs no lock.
 type clusterMemory struct {
-	refusedSize   refusedSize
-	refusedChange refusedChange
-	certificates  certificateRequests
-	reconciler    owned.Reconciler
-	addresses     failedAddresses
+	refusedVolumeSize       refusedVolumeSize
+	refusedMembershipChange refusedMembershipChange
+	certificates            certificateRequests
+	reconciler              owned.Reconciler
+	addresses               peerAddressFailure
 	// refusedAnnotations has the Pods whose annotation karpenter.sh/do-not-disrupt Kubernetes refuses to change.
 	refusedAnnotations map[types.UID]refusedAnnotation
 	// services is the error from the last attempt to apply the required Services; nil if it succeeded.

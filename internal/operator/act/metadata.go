@@ -36,7 +36,7 @@ func (e *Executor) applyMetadata(ctx context.Context, c *state.Cluster, _ steps.
 		items, err := meta.ExtractList(list)
 		errs = append(errs, err)
 		for _, item := range items {
-			if obj, is := item.(client.Object); is && lacksMetadata(c, obj) {
+			if obj, is := item.(client.Object); is && needsMetadataUpdate(c, obj) {
 				errs = append(errs, e.changeMetadata(ctx, c, obj))
 			}
 		}
@@ -45,18 +45,18 @@ func (e *Executor) applyMetadata(ctx context.Context, c *state.Cluster, _ steps.
 }
 
 func (e *Executor) changeMetadata(ctx context.Context, c *state.Cluster, obj client.Object) error {
-	want := func(seen client.Object) client.Object { return withMetadata(c, seen) }
+	want := func(seen client.Object) client.Object { return copyWithWantedMetadata(c, seen) }
 	if member.ChangesDoNotDisrupt(obj.GetAnnotations(), want(obj).GetAnnotations()) {
 		return e.changeDoNotDisrupt(ctx, c, obj)
 	}
 	w := e.writer(c)
-	_, err := w.reconciler.Change(obj, want, w.store(ctx))
+	_, err := w.reconciler.Change(obj, want, w.optimisticWriteFunc(ctx))
 	return err
 }
 
-// lacksMetadata reports whether the object belongs to the cluster, and has other labels or annotations than
-// withMetadata would give it. Secrets of cert-manager have their metadata from their Certificates.
-func lacksMetadata(c *state.Cluster, obj client.Object) bool {
+// needsMetadataUpdate reports whether the object belongs to the cluster, and has other labels or annotations than
+// copyWithWantedMetadata would give it. Secrets of cert-manager have their metadata from their Certificates.
+func needsMetadataUpdate(c *state.Cluster, obj client.Object) bool {
 	owner, component := metav1.GetControllerOf(obj), obj.GetLabels()[metadata.ComponentLabel]
 	if (owner != nil && owner.UID != c.Object.UID) || obj.GetDeletionTimestamp() != nil {
 		return false
@@ -69,7 +69,7 @@ func lacksMetadata(c *state.Cluster, obj client.Object) bool {
 	return component != metadata.ComponentSource && !metadata.Inherits(obj, c.Object)
 }
 
-func withMetadata(c *state.Cluster, seen client.Object) client.Object {
+func copyWithWantedMetadata(c *state.Cluster, seen client.Object) client.Object {
 	obj, _ := seen.DeepCopyObject().(client.Object)
 	if pod, is := obj.(*corev1.Pod); is {
 		setPodMetadata(c, pod)

@@ -39,7 +39,7 @@ func takeOwnership(
 	if err == nil {
 		err = set(ctx, w, true)
 	}
-	ctx, cancel := withAnswerTimeout(ctx) // a reference may have been written although the time was over
+	ctx, cancel := withDetachedWriteTimeout(ctx) // a reference may have been written although the time was over
 	defer cancel()
 	if gone := may(ctx, w); gone != nil {
 		return errors.Join(gone, err, retryOnError(ctx, func() error { return set(ctx, w.uncached(), false) }))
@@ -96,7 +96,7 @@ func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) err
 			metadata.SetDataOwner(pvc, w.cluster, owned)
 		}))
 	}
-	for _, cm := range recordsOf(c) {
+	for _, cm := range recordConfigMaps(c) {
 		if err := allowed(); err != nil {
 			return err
 		}
@@ -105,8 +105,8 @@ func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) err
 	return errors.Join(errs...)
 }
 
-// recordsOf names the ConfigMaps that say what the volumes hold, and whether their members may start.
-func recordsOf(c *state.Cluster) []*corev1.ConfigMap {
+// recordConfigMaps names the ConfigMaps that say what the volumes hold, and whether their members may start.
+func recordConfigMaps(c *state.Cluster) []*corev1.ConfigMap {
 	var all []*corev1.ConfigMap
 	add := func(name string, uid types.UID) {
 		all = append(all, &corev1.ConfigMap{
@@ -125,7 +125,7 @@ func recordsOf(c *state.Cluster) []*corev1.ConfigMap {
 // checkOwnsData returns an error unless the EtcdCluster exists and wants to own its data. The EtcdCluster is read live,
 // because Kubernetes would delete data that refers to an owner that is gone.
 func checkOwnsData(ctx context.Context, w *writer) error {
-	live, err := liveOwner(ctx, w)
+	live, err := readLiveEtcdCluster(ctx, w)
 	if err != nil {
 		return err
 	}
@@ -135,11 +135,11 @@ func checkOwnsData(ctx context.Context, w *writer) error {
 	return nil
 }
 
-// mayTakeOwnership returns an error unless an object that is about to be written has an owner already, or the
+// checkAdoptionIsSafe returns an error unless an object that is about to be written has an owner already, or the
 // EtcdCluster still exists. Kubernetes would delete an object that refers to an owner that is gone. That is how an
 // operator could destroy the CAs of a successor, if it has not seen yet that the EtcdCluster was deleted with
 // --cascade=orphan and created again.
-func (w *writer) mayTakeOwnership(ctx context.Context, seen client.Object) error {
+func (w *writer) checkAdoptionIsSafe(ctx context.Context, seen client.Object) error {
 	if metav1.GetControllerOf(seen) != nil {
 		return nil
 	}
@@ -147,13 +147,13 @@ func (w *writer) mayTakeOwnership(ctx context.Context, seen client.Object) error
 }
 
 func checkOwnerExists(ctx context.Context, w *writer) error {
-	_, err := liveOwner(ctx, w)
+	_, err := readLiveEtcdCluster(ctx, w)
 	return err
 }
 
-// liveOwner reads the EtcdCluster from the API server. It returns an error if the EtcdCluster was recreated or is being
-// deleted.
-func liveOwner(ctx context.Context, w *writer) (*v1alpha1.EtcdCluster, error) {
+// readLiveEtcdCluster reads the EtcdCluster from the API server. It returns an error if the EtcdCluster was recreated
+// or is being deleted.
+func readLiveEtcdCluster(ctx context.Context, w *writer) (*v1alpha1.EtcdCluster, error) {
 	var live v1alpha1.EtcdCluster
 	if err := w.live.Get(ctx, w.key(), &live); err != nil {
 		return nil, fmt.Errorf("read the EtcdCluster: %w", err)

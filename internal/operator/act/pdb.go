@@ -21,7 +21,7 @@ import (
 // applyPDB creates, updates or deletes the PDB.
 func applyPDB(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDisruptionBudget) error {
 	if s.MinAvailable == 0 {
-		return w.removeOwn(ctx, metadata.PDBName(w.cluster.Name), &policyv1.PodDisruptionBudget{})
+		return w.deleteIfOwned(ctx, metadata.PDBName(w.cluster.Name), &policyv1.PodDisruptionBudget{})
 	}
 	minAvailable, err := w.minAvailable(ctx, c, s.MinAvailable)
 	if err != nil {
@@ -50,18 +50,18 @@ func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int
 	}
 	evictable := 0
 	for i := range pods.Items {
-		if pods.Items[i].DeletionTimestamp == nil && mayVote(c, &pods.Items[i]) {
+		if pods.Items[i].DeletionTimestamp == nil && podMayBeVoter(c, &pods.Items[i]) {
 			evictable++
 		}
 	}
 	return max(planned, quorum.Majority(evictable)), nil
 }
 
-// mayVote reports whether the Pod belongs to a voter, a former voter, or a learner that may be promoted. A learner that
-// was labeled for promotion and then stays down is not counted, or it would block node drains forever. That is safe:
-// the disruption controller allows as many evictions as there are ready Pods above the minimum, and a learner is never
-// ready.
-func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
+// podMayBeVoter reports whether the Pod belongs to a voter, a former voter, or a learner that may be promoted. A
+// learner that was labeled for promotion and then stays down is not counted, or it would block node drains forever.
+// That is safe: the disruption controller allows as many evictions as there are ready Pods above the minimum, and a
+// learner is never ready.
+func podMayBeVoter(c *state.Cluster, pod *corev1.Pod) bool {
 	p, err := member.ParsePod(c.Object.Name, pod)
 	if err != nil || !c.Etcd.Listed {
 		return true

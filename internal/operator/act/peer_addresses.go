@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// After a failure or a rejection, the operator tries again to create the stable peer addresses after these times, or
-// after an edit of the spec.
+// How long the operator waits before it tries again to create the Services for stable peer addresses, after a temporary
+// failure and after a lasting rejection. An edit of the spec ends the wait.
 const (
 	afterFailure = time.Minute
 	afterRefusal = time.Hour
@@ -27,20 +27,21 @@ const (
 // the ResourceQuota admission plugin).
 var noRoomForService = regexp.MustCompile(`allocate a serviceIP|exceeded quota: .* limited: \S*services=`)
 
-// failedAddresses records why the Services and the EndpointSlice for stable peer addresses could not be written, and
+// peerAddressFailure records why the Services and the EndpointSlice for stable peer addresses could not be written, and
 // when to try again. After a lasting rejection (refused), those objects are removed.
-type failedAddresses struct {
+type peerAddressFailure struct {
 	cause      string
 	refused    bool
 	generation int64
 	retry      time.Time
-	// existing is how many addresses there were before the attempt.
+	// existing is how many members had a Service for their stable peer address before the failed attempt. A higher number
+	// later means that the attempt made progress.
 	existing int
 }
 
-// waits reports whether the next attempt must wait. An attempt that created some addresses before it failed, as with a
-// slow API server, continues at once.
-func (f failedAddresses) waits(c *state.Cluster) bool {
+// mustDelayRetry reports whether the next attempt to create the Services for stable peer addresses must wait. An
+// attempt that created some addresses before it failed, as with a slow API server, continues at once.
+func (f peerAddressFailure) mustDelayRetry(c *state.Cluster) bool {
 	return c.Now.Before(f.retry) && f.generation == c.Object.Generation &&
 		(f.refused || len(c.PeerAddresses) <= f.existing)
 }
@@ -53,39 +54,39 @@ func (e *Executor) WhyNoPeerAddresses(c *state.Cluster) string { return e.memory
 func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s steps.ApplyPeerAddresses) error {
 	mem := e.memoryOf(c)
 	fail := func(err error, refused bool, wait time.Duration) {
-		mem.addresses = failedAddresses{
+		mem.addresses = peerAddressFailure{
 			state.StripVarying(err.Error()), refused, c.Object.Generation, c.Now.Add(wait), len(c.PeerAddresses),
 		}
 	}
 	if len(s.Slots) > 0 && mem.services != nil && noRoomForService.MatchString(mem.services.Error()) {
 		fail(errors.New("the Service range or a ResourceQuota has no room for a required Service"), true, afterRefusal)
 	}
-	waits := mem.addresses.waits(c)
+	waits := mem.addresses.mustDelayRetry(c)
 	switch {
 	case waits && mem.addresses.refused:
 		s.Slots = nil
 	case waits && len(s.Slots) > 0:
 		return nil
 	}
-	ofServices, ofSlice := keepPeerAddresses(ctx, e.writer(c), c, s, mem.services == nil)
+	ofServices, ofSlice := writePeerAddressObjects(ctx, e.writer(c), c, s, mem.services == nil)
 	err := errors.Join(ofSlice, ofServices)
-	switch _, later := Later(err); {
+	switch _, later := RetryDelayIfTransient(err); {
 	case later:
 		return err
 	case waits:
-	case isLastingRejection(ofSlice) && !webhookDown(ofSlice):
+	case isLastingRejection(ofSlice) && !isWebhookUnreachable(ofSlice):
 		fail(ofSlice, true, afterRefusal)
 	case err != nil:
 		fail(err, false, afterFailure)
 	default:
-		mem.addresses = failedAddresses{}
+		mem.addresses = peerAddressFailure{}
 	}
 	return nil
 }
 
-// keepPeerAddresses publishes an address only while its Service exists: it creates Services before it changes the
+// writePeerAddressObjects publishes an address only while its Service exists: it creates Services before it changes the
 // slice, and deletes them afterward. After one failure it writes no other Service, because each may wait for a webhook.
-func keepPeerAddresses(
+func writePeerAddressObjects(
 	ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyPeerAddresses, writes bool,
 ) (ofServices, ofSlice error) {
 	var desired []*corev1.Service
@@ -103,12 +104,12 @@ func keepPeerAddresses(
 	if len(addresses) > 0 {
 		ofSlice = w.apply(ctx, network.PeerAddressSlice(w.cluster, addresses))
 	} else {
-		ofSlice = w.removeOwn(ctx, network.PeerAddressSliceName(w.cluster.Name), &discoveryv1.EndpointSlice{})
+		ofSlice = w.deleteIfOwned(ctx, network.PeerAddressSliceName(w.cluster.Name), &discoveryv1.EndpointSlice{})
 	}
 	if ofSlice != nil || ofServices != nil {
 		return ofServices, ofSlice
 	}
-	return w.eachOtherService(ctx, desired, func(svc *corev1.Service) error {
+	return w.forEachUndesiredService(ctx, desired, func(svc *corev1.Service) error {
 		if svc.Labels[metadata.ComponentLabel] != metadata.ComponentPeerAddress {
 			return nil
 		}

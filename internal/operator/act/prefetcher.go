@@ -18,17 +18,17 @@ type Prefetcher struct {
 	// Go runs a function in the background.
 	Go func(func())
 
-	questions memory.PerCluster[[]question]
+	lastRequests memory.PerCluster[[]readRequest]
 }
 
-// question is a Get or List request to the API server that can be sent again.
-type question struct {
+// readRequest is a Get or List request to the API server that can be sent again.
+type readRequest struct {
 	// text identifies the request: equal requests have the same text.
 	text string
-	ask  func(context.Context, client.Reader) answer
+	ask  func(context.Context, client.Reader) readResponse
 }
 
-type answer struct {
+type readResponse struct {
 	object runtime.Object
 	err    error
 }
@@ -37,45 +37,46 @@ type answer struct {
 type reader struct {
 	client.Reader
 	// early are prefetched responses, by the text of their requests.
-	early map[string]<-chan answer
-	asked []question
+	early map[string]<-chan readResponse
+	asked []readRequest
 }
 
 // reader returns the reader for one live observation, and sends the requests of the cluster's previous observation in
 // the background. A nil Prefetcher prefetches nothing.
 func (p *Prefetcher) reader(ctx context.Context, cluster string, live client.Reader) *reader {
-	r := &reader{Reader: live, early: map[string]<-chan answer{}}
+	r := &reader{Reader: live, early: map[string]<-chan readResponse{}}
 	if p == nil {
 		return r
 	}
-	for _, q := range p.questions.Of(cluster) {
-		answers := make(chan answer, 1)
+	for _, q := range p.lastRequests.Of(cluster) {
+		answers := make(chan readResponse, 1)
 		r.early[q.text] = answers
 		p.Go(func() { answers <- q.ask(ctx, live) })
 	}
 	return r
 }
 
-// learn remembers the requests of a finished observation, so that they are prefetched for the cluster's next one.
-func (p *Prefetcher) learn(cluster string, r *reader) {
+// rememberRequests remembers the requests of a finished observation, so that they are prefetched for the cluster's next
+// one.
+func (p *Prefetcher) rememberRequests(cluster string, r *reader) {
 	if p != nil {
-		p.questions.Keep(cluster, r.asked)
+		p.lastRequests.Keep(cluster, r.asked)
 	}
 }
 
 func (p *Prefetcher) forget(cluster string) {
 	if p != nil {
-		p.questions.Forget(cluster)
+		p.lastRequests.Forget(cluster)
 	}
 }
 
 func (r *reader) Get(ctx context.Context, key client.ObjectKey, into client.Object, options ...client.GetOption) error {
-	empty := newFuncFor(into)
-	return r.answer(ctx, into, question{
+	empty := emptyObjectFactory(into)
+	return r.serveRequest(ctx, into, readRequest{
 		text: fmt.Sprintf("get %T %s %v", into, key, options),
-		ask: func(ctx context.Context, live client.Reader) answer {
+		ask: func(ctx context.Context, live client.Reader) readResponse {
 			o := empty()
-			return answer{o, live.Get(ctx, key, o, options...)}
+			return readResponse{o, live.Get(ctx, key, o, options...)}
 		},
 	})
 }
@@ -85,19 +86,19 @@ func (r *reader) List(ctx context.Context, into client.ObjectList, options ...cl
 	if o.Limit > 0 || o.Continue != "" {
 		return r.Reader.List(ctx, into, options...)
 	}
-	empty := newFuncFor(into)
-	return r.answer(ctx, into, question{
+	empty := emptyObjectFactory(into)
+	return r.serveRequest(ctx, into, readRequest{
 		text: fmt.Sprintf("list %T %s %v", into, o.Namespace, o.AsListOptions()),
-		ask: func(ctx context.Context, live client.Reader) answer {
+		ask: func(ctx context.Context, live client.Reader) readResponse {
 			l := empty()
-			return answer{l, live.List(ctx, l, options...)}
+			return readResponse{l, live.List(ctx, l, options...)}
 		},
 	})
 }
 
-// answer copies the response to q into the object. A prefetched response is used only once, because a caller that asks
-// again needs the current state.
-func (r *reader) answer(ctx context.Context, into runtime.Object, q question) error {
+// serveRequest copies the response to q into the object. A prefetched response is used only once, because a caller that
+// asks again needs the current state.
+func (r *reader) serveRequest(ctx context.Context, into runtime.Object, q readRequest) error {
 	r.asked = append(r.asked, q)
 	early, found := r.early[q.text]
 	if !found {
@@ -111,9 +112,9 @@ func (r *reader) answer(ctx context.Context, into runtime.Object, q question) er
 	return a.err
 }
 
-// newFuncFor returns a function that creates empty objects of the same type as like. It keeps no reference to like,
-// which may hold secrets.
-func newFuncFor[T runtime.Object](like T) func() T {
+// emptyObjectFactory returns a function that creates empty objects of the same type as like. It keeps no reference to
+// like, which may hold secrets.
+func emptyObjectFactory[T runtime.Object](like T) func() T {
 	t := reflect.TypeOf(like).Elem()
 	return func() T { return reflect.New(t).Interface().(T) }
 }

@@ -37,7 +37,7 @@ func TestPrefetcher_PrefetchesConcurrently(t *testing.T) {
 	p := Prefetcher{Go: func(f func()) { go f() }}
 	observe := func(live client.Reader) (found []string) {
 		r := p.reader(t.Context(), "ns/demo", live)
-		defer p.learn("ns/demo", r)
+		defer p.rememberRequests("ns/demo", r)
 		for _, name := range []string{"a", "b"} {
 			var cm corev1.ConfigMap
 			if err := r.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: name}, &cm); err != nil {
@@ -73,7 +73,7 @@ func TestPrefetcher_SecondReadIsFresh(t *testing.T) {
 	if err := first.Get(t.Context(), key, &cm); err != nil {
 		t.Fatal(err)
 	}
-	p.learn("ns/demo", first)
+	p.rememberRequests("ns/demo", first)
 	second := p.reader(t.Context(), "ns/demo", server)
 	if err := second.Get(t.Context(), key, &cm); err != nil {
 		t.Fatal(err)

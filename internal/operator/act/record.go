@@ -13,13 +13,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func recordPlacement(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordPlacement) error {
+func recordVolumePlacement(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordPlacement) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 		member.RecordPlacement(v, s.PersistentVolume, s.Node)
 	})
 }
 
-func recordDrain(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordDrain) error {
+func recordNodeDrain(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordDrain) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordDrain(v, s.NodeDrain) })
 }
 
@@ -31,15 +31,15 @@ func recordPeerURL(ctx context.Context, w *writer, _ *state.Cluster, s steps.Rec
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordPeerURL(v, s.PeerURL) })
 }
 
-func recordSizeInSpec(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSizeInSpec) error {
+func recordVolumeSizeInSpec(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSizeInSpec) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSizeInSpec(v, s.Size) })
 }
 
-func recordCopies(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCopies) error {
+func recordDefragmentationCopies(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCopies) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, s.Copies) })
 }
 
-func markVoter(ctx context.Context, w *writer, _ *state.Cluster, s steps.MarkVoter) error {
+func markPodAsVoter(ctx context.Context, w *writer, _ *state.Cluster, s steps.MarkVoter) error {
 	return changePod(ctx, w, s.Member, s.PodUID, member.SetVoter)
 }
 
@@ -47,11 +47,11 @@ func refreshCertificates(ctx context.Context, w *writer, _ *state.Cluster, s ste
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
 }
 
-func updateStart(ctx context.Context, w *writer, _ *state.Cluster, s steps.UpdateStart) error {
+func updatePodStartSettings(ctx context.Context, w *writer, _ *state.Cluster, s steps.UpdateStart) error {
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetStart(p, s.Start) })
 }
 
-func recordSurge(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSurge) error {
+func markAsExtraMember(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSurge) error {
 	mark := func(o client.Object) {
 		member.RecordSurge(o)
 		if s.ScaledDown {
@@ -64,7 +64,7 @@ func recordSurge(ctx context.Context, w *writer, _ *state.Cluster, s steps.Recor
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { mark(v) })
 }
 
-func recordCompared(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCompared) error {
+func recordDataCompared(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCompared) error {
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 		member.RecordCompared(p, s.Container)
 		if !s.TooLarge {
@@ -73,7 +73,7 @@ func recordCompared(ctx context.Context, w *writer, _ *state.Cluster, s steps.Re
 	})
 }
 
-func recordRetired(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordRetired) error {
+func markVolumesOfRemovedMembers(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordRetired) error {
 	mark := func(v *corev1.PersistentVolumeClaim) {
 		member.RecordRetired(v)
 		if s.Diverged {
@@ -89,9 +89,9 @@ func recordRetired(ctx context.Context, w *writer, _ *state.Cluster, s steps.Rec
 	return nil
 }
 
-// seal records that a member has started with its data: first on its PVC, if it has one, and then on its Pod. From then
-// on the member is sealed, in every later Pod too: it refuses to start on an empty volume.
-func seal(ctx context.Context, w *writer, _ *state.Cluster, s steps.Seal) error {
+// recordMemberStartedWithData records that a member has started with its data: first on its PVC, if it has one, and
+// then on its Pod. From then on the member is sealed, in every later Pod too: it refuses to start on an empty volume.
+func recordMemberStartedWithData(ctx context.Context, w *writer, _ *state.Cluster, s steps.Seal) error {
 	if s.Volume == "" {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 			member.RecordPodStarted(p)
@@ -117,15 +117,15 @@ func setPodOwner(ctx context.Context, w *writer, _ *state.Cluster, s steps.Adopt
 	})
 }
 
-func retire(ctx context.Context, w *writer, _ *state.Cluster, s steps.Retire) error {
-	return setRetiring(ctx, w, s, true)
+func markMemberForRemoval(ctx context.Context, w *writer, _ *state.Cluster, s steps.Retire) error {
+	return setRemovalMark(ctx, w, s, true)
 }
 
-func resume(ctx context.Context, w *writer, _ *state.Cluster, s steps.Resume) error {
-	return setRetiring(ctx, w, steps.Retire{Name: s.Name, Volume: s.Volume, PodUID: s.PodUID}, false)
+func unmarkMemberForRemoval(ctx context.Context, w *writer, _ *state.Cluster, s steps.Resume) error {
+	return setRemovalMark(ctx, w, steps.Retire{Name: s.Name, Volume: s.Volume, PodUID: s.PodUID}, false)
 }
 
-func setRetiring(ctx context.Context, w *writer, s steps.Retire, retiring bool) error {
+func setRemovalMark(ctx context.Context, w *writer, s steps.Retire, retiring bool) error {
 	if s.Volume != "" {
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			member.RecordRetiring(v, retiring)

@@ -18,15 +18,15 @@ import (
 // until members have been connected for 5 s or a learner is in sync.
 const reportRefusalAfter = 30 * time.Second
 
-// refusedChange records which membership change etcd rejects, and when that began.
-type refusedChange struct {
+// refusedMembershipChange records which membership change etcd rejects, and when that began.
+type refusedMembershipChange struct {
 	step        string
 	first, last time.Time
 }
 
-// lasts records a refusal, and reports whether the step has been refused for reportRefusalAfter. The time starts again
-// if no refusal was recorded for that long.
-func (r *refusedChange) lasts(step string, now time.Time) bool {
+// recordAndCheckOverdue records a refusal, and reports whether the step has been refused for reportRefusalAfter. The
+// time starts again if no refusal was recorded for that long.
+func (r *refusedMembershipChange) recordAndCheckOverdue(step string, now time.Time) bool {
 	if r.step != step || now.Sub(r.last) >= reportRefusalAfter {
 		r.step, r.first = step, now
 	}
@@ -34,14 +34,15 @@ func (r *refusedChange) lasts(step string, now time.Time) bool {
 	return now.Sub(r.first) >= reportRefusalAfter
 }
 
-// refusedForNow reports whether etcd rejected a membership change only for now, so that a retry may succeed.
-func refusedForNow(err error) bool {
+// isTemporaryEtcdRefusal reports whether etcd rejected a membership change only for now, so that a retry may succeed.
+func isTemporaryEtcdRefusal(err error) bool {
 	return errors.Is(err, etcd.ErrLater) || errors.Is(err, etcd.ErrTooManyLearners)
 }
 
-// reportRefusal converts the error to one that shows in the status, if etcd has rejected the step for a long time.
-func (e *Executor) reportRefusal(c *state.Cluster, step steps.Step, err error) error {
-	if !refusedForNow(err) || !e.memoryOf(c).refusedChange.lasts(step.String(), c.Now) {
+// explainLastingRefusal converts the error to one that shows in the status, if etcd has rejected the step for a long
+// time.
+func (e *Executor) explainLastingRefusal(c *state.Cluster, step steps.Step, err error) error {
+	if !isTemporaryEtcdRefusal(err) || !e.memoryOf(c).refusedMembershipChange.recordAndCheckOverdue(step.String(), c.Now) {
 		return err
 	}
 	// The member that was asked is left out: it changes with the leader, and the status would be written each time.

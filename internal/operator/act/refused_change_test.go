@@ -66,7 +66,7 @@ func TestPromote_ReportsPersistentRefusal(t *testing.T) {
 			if reported := errors.As(err, &refused); reported != row.told || reported && refused.Problems[0].Text() != want {
 				t.Errorf("reported: %t (%v), want %t", reported, err, row.told)
 			}
-			if after, later := Later(err); !later || after != etcdRetry {
+			if after, later := RetryDelayIfTransient(err); !later || after != etcdRetry {
 				t.Errorf("retried after %s (%t), want %s", after, later, etcdRetry)
 			}
 		})

@@ -11,15 +11,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// recordRemoval marks the member that a RemoveMember step is about to remove as retiring, on its PVC or Pod. It returns
-// the step without that part, which is the step that the live confirmation must then plan. Any other step is returned
-// unchanged.
-func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step steps.Step) (steps.Step, error) {
+// markMemberBeforeRemoval records on a member's PVC or Pod that a RemoveMember step is about to remove the member. It
+// returns the step with its Record field cleared, because planning again on the live state then gives that step. Any
+// other step is returned unchanged.
+func (e *Executor) markMemberBeforeRemoval(ctx context.Context, c *state.Cluster, step steps.Step) (steps.Step, error) {
 	s, removes := step.(steps.RemoveMember)
 	if !removes || s.Record == (steps.Retire{}) {
 		return step, nil
 	}
-	err := setRetiring(ctx, e.writer(c), s.Record, true)
+	err := setRemovalMark(ctx, e.writer(c), s.Record, true)
 	s.Record = steps.Retire{}
 	return s, err
 }
@@ -29,7 +29,7 @@ func (e *Executor) removeMember(ctx context.Context, c *state.Cluster, s steps.R
 	if err := e.changeMembership(ctx, c, s, send); err != nil {
 		return err
 	}
-	deleteRemovedPod(ctx, e.writer(c), c, s.ID)
+	cleanUpRemovedMember(ctx, e.writer(c), c, s.ID)
 	return nil
 }
 
@@ -42,27 +42,27 @@ func (e *Executor) removeMember(ctx context.Context, c *state.Cluster, s steps.R
 // leaving member is not asked.
 func (e *Executor) sendRemoval(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.RemoveMember) error {
 	answer := asked.Remove(ctx, s.ID)
-	if !refusedForNow(answer) || !e.memoryOf(c).refusedChange.lasts(s.String(), c.Now) {
+	if !isTemporaryEtcdRefusal(answer) || !e.memoryOf(c).refusedMembershipChange.recordAndCheckOverdue(s.String(), c.Now) {
 		return answer
 	}
-	e.Observer.AddLinks(ctx, c)
+	e.Observer.AddPeerConnections(ctx, c)
 	connected := slices.DeleteFunc(healthyFollowers(c), func(m state.Member) bool { return !m.Links[s.ID] })
-	return e.askOthers(c, answer, connected, func(follower etcd.Client) error {
-		if err := e.checkMemberList(ctx, c, follower); err != nil {
+	return e.retryOnOtherMembers(c, answer, connected, func(follower etcd.Client) error {
+		if err := e.checkMemberListUnchanged(ctx, c, follower); err != nil {
 			return err
 		}
 		return follower.Remove(ctx, s.ID)
 	})
 }
 
-// deleteRemovedPod marks the PVC of a member that was just removed as retired, so that it is never started again, and
-// then deletes the member's Pod. Invariant: etcd has confirmed the removal, so raft never lets the member vote again. A
-// failure here does not fail the removal: the next plan sees what is left, and cleans it up (finishRemoval).
-func deleteRemovedPod(ctx context.Context, w *writer, c *state.Cluster, removed uint64) {
+// cleanUpRemovedMember marks the PVC of a member that was just removed as retired, so that it is never started again,
+// and then deletes the member's Pod. Invariant: etcd has confirmed the removal, so raft never lets the member vote
+// again. A failure here does not fail the removal: the next plan sees what is left, and cleans it up (finishRemoval).
+func cleanUpRemovedMember(ctx context.Context, w *writer, c *state.Cluster, removed uint64) {
 	m := c.MemberByID(removed)
 	var err error
 	if m.Volume != nil {
-		err = recordRetired(ctx, w, c, steps.RecordRetired{Volumes: []string{m.Volume.Name}})
+		err = markVolumesOfRemovedMembers(ctx, w, c, steps.RecordRetired{Volumes: []string{m.Volume.Name}})
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {
 		drained := m.Avoided || m.Pod.Withdrawn || !m.Pod.Voter

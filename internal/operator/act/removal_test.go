@@ -99,7 +99,7 @@ func TestRemoveMember_RecordedBeforeConfirmation(t *testing.T) {
 	removal := steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}
 	recorded := removal
 	recorded.Record = steps.Retire{Name: "demo-2", Volume: c.Members[2].Volume.Name}
-	left, err := e.recordRemoval(t.Context(), c, recorded)
+	left, err := e.markMemberBeforeRemoval(t.Context(), c, recorded)
 	if err != nil || left != removal {
 		t.Errorf("the remaining step is %#v (%v), want %#v", left, err, removal)
 	}
@@ -138,7 +138,7 @@ func TestDeleteRemovedPod_DrainsOnlyAPodWithClients(t *testing.T) {
 			m.Pod.Voter, m.Avoided = row.voter, row.avoided
 			api := &deletions{API: withMember(t, *m)}
 			e := &Executor{Client: api, Live: api, Expect: NewExpectations(api, api, func() time.Time { return statetest.Now })}
-			deleteRemovedPod(t.Context(), e.writer(c), c, m.ID)
+			cleanUpRemovedMember(t.Context(), e.writer(c), c, m.ID)
 			if !slices.Contains(api.Writes, "delete Pod demo-2") || !slices.Equal(api.grace, row.want) {
 				t.Errorf("the writes are %q, with the grace periods %v, want %v", api.Writes, api.grace, row.want)
 			}

@@ -30,19 +30,19 @@ var errRecordGone = fmt.Errorf("the recovery ConfigMap no longer exists: %w", er
 func inspectVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.InspectVolume) error {
 	pod := jobs.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
 	jobs.RecordConfirms(pod, s.Confirms)
-	return inspect(ctx, w, c, pod, s.Revisions)
+	return createInspectionPod(ctx, w, c, pod, s.Revisions)
 }
 
 func inspectArchive(ctx context.Context, w *writer, c *state.Cluster, s steps.InspectArchive) error {
-	return inspect(ctx, w, c, jobs.ArchiveInspectionPod(c, s.Archive), s.Revisions)
+	return createInspectionPod(ctx, w, c, jobs.ArchiveInspectionPod(c, s.Archive), s.Revisions)
 }
 
-func inspect(ctx context.Context, w *writer, c *state.Cluster, pod *corev1.Pod, revisions []int64) error {
+func createInspectionPod(ctx context.Context, w *writer, c *state.Cluster, pod *corev1.Pod, revisions []int64) error {
 	jobs.HashAt(pod, revisions)
-	err := createHelper(ctx, w, pod.DeepCopy())
+	err := createHelperPod(ctx, w, pod.DeepCopy())
 	if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
 		jobs.DemandLikeMember(pod, member.ClusterFor(c, state.NewCluster).Object)
-		err = createHelper(ctx, w, pod)
+		err = createHelperPod(ctx, w, pod)
 	}
 	return err
 }
@@ -89,9 +89,9 @@ func (e *Executor) dryRunNewVolume(ctx context.Context, c *state.Cluster, s step
 		"the recovery cannot begin, because Kubernetes rejects its new PVC: "+p.Message, "No member has been stopped")}}
 }
 
-// salvage creates the first PVC of the new cluster in a restore, recovery or takeover, unless an earlier attempt has.
-// It then creates the Pod that fills the PVC with the data.
-func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) error {
+// createVolumeAndDataCopyPod creates the first PVC of the new cluster in a restore, recovery or takeover, unless an
+// earlier attempt has. It then creates the Pod that fills the PVC with the data.
+func createVolumeAndDataCopyPod(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) error {
 	r := c.ActiveReseed()
 	if r == nil {
 		return errRecordGone
@@ -106,7 +106,7 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 			return err
 		}
 	}
-	return createHelper(ctx, w, jobs.SeedPod(c, seeded))
+	return createHelperPod(ctx, w, jobs.SeedPod(c, seeded))
 }
 
 func chooseRestoreVersion(ctx context.Context, w *writer, c *state.Cluster, s steps.ChooseRestoreVersion) error {
@@ -119,7 +119,7 @@ func chooseRestoreVersion(ctx context.Context, w *writer, c *state.Cluster, s st
 	return w.change(ctx, record, r.UID, func() { records.RecordDataVersion(record, s.Version) })
 }
 
-func recordSalvaged(ctx context.Context, w *writer, c *state.Cluster, s steps.RecordSalvaged) error {
+func recordVolumeFilled(ctx context.Context, w *writer, c *state.Cluster, s steps.RecordSalvaged) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 		if r := c.ActiveReseed(); r != nil {
 			member.RecordVersion(v, r.Version) // it may have been chosen after the PVC was created
@@ -130,37 +130,37 @@ func recordSalvaged(ctx context.Context, w *writer, c *state.Cluster, s steps.Re
 	})
 }
 
-// createHelper creates a Pod that is not a member.
-func createHelper(ctx context.Context, w *writer, pod *corev1.Pod) error {
+// createHelperPod creates a Pod that is not a member.
+func createHelperPod(ctx context.Context, w *writer, pod *corev1.Pod) error {
 	diagnosis.New(w.live).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	if err := w.create(ctx, pod); err != nil {
-		return explainDeniedHelper(ctx, w, pod, err)
+		return explainDeniedHelperPod(ctx, w, pod, err)
 	}
 	return nil
 }
 
-func deleteHelper(ctx context.Context, w *writer, _ *state.Cluster, s steps.DeleteHelper) error {
+func deleteHelperPod(ctx context.Context, w *writer, _ *state.Cluster, s steps.DeleteHelper) error {
 	pod := &corev1.Pod{}
 	pod.Namespace, pod.Name = w.cluster.Namespace, s.Name
 	pod.UID = s.UID
 	return w.remove(ctx, pod)
 }
 
-// holdVolume creates a Pod that keeps the new volume attached to its node until the member starts. If a quota or a
-// policy rejects that Pod, the member only starts later, so that is not an error.
-func holdVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.HoldVolume) error {
+// keepVolumeAttached creates a Pod that keeps the new volume attached to its node until the member starts. If a quota
+// or a policy rejects that Pod, the member only starts later, so that is not an error.
+func keepVolumeAttached(ctx context.Context, w *writer, c *state.Cluster, s steps.HoldVolume) error {
 	err := w.create(ctx, jobs.HolderPod(c, s.Volume, s.Node, s.Lock))
-	if rejected(err) {
+	if isDefiniteRejection(err) {
 		log.FromContext(ctx).Info("The new volume may be detached before its member starts", "cause", err.Error())
 		return nil
 	}
 	return err
 }
 
-// switchCluster makes the new cluster of a restore, recovery or takeover the current one. It rewrites the latch, the
-// ConfigMap with the cluster's identity, at the resource version that was observed live. If the new cluster is empty,
-// clients are cut off first.
-func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.SwitchCluster) error {
+// switchToNewCluster makes the new cluster of a restore, recovery or takeover the current one. It rewrites the latch,
+// the ConfigMap with the cluster's identity, at the resource version that was observed live. If the new cluster is
+// empty, clients are cut off first.
+func switchToNewCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.SwitchCluster) error {
 	r := c.ActiveReseed()
 	if r == nil {
 		return errRecordGone
@@ -170,7 +170,7 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.Swi
 			return err
 		}
 	}
-	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
+	return updateBootstrapRecord(ctx, w, c, func(old *state.Latch) state.Latch {
 		l := records.ReseededLatch(w.cluster, *r)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
 		l.Origin = restores.DescribeOrigin(r, c.Now)
@@ -191,7 +191,7 @@ func closeClientServices(ctx context.Context, w *writer) error {
 	}
 	for i := range list.Items {
 		svc := &list.Items[i]
-		if !w.keepsForClients(svc) {
+		if !w.isManagedClientService(svc) {
 			continue
 		}
 		err := w.uncached().change(ctx, svc, svc.UID, func() { svc.Spec.Selector = metadata.NoPodSelector(w.cluster.Name) })
@@ -202,10 +202,10 @@ func closeClientServices(ctx context.Context, w *writer) error {
 	return nil
 }
 
-// keepsForClients reports whether this is a client Service that applyServices maintains, or adopts from an earlier
-// EtcdCluster of the same name. Only such a Service may be closed, because applyServices opens it again. A copy that
-// the user has made has another name.
-func (w *writer) keepsForClients(svc *corev1.Service) bool {
+// isManagedClientService reports whether this is a client Service that applyServices maintains, or adopts from an
+// earlier EtcdCluster of the same name. Only such a Service may be closed, because applyServices opens it again. A
+// user's own copy of such a Service does not count, because the copy has another name.
+func (w *writer) isManagedClientService(svc *corev1.Service) bool {
 	switch {
 	case svc.Name == metadata.PeerServiceName(w.cluster.Name),
 		svc.Labels[metadata.ComponentLabel] == metadata.ComponentPeerAddress:
@@ -219,7 +219,7 @@ func (w *writer) keepsForClients(svc *corev1.Service) bool {
 }
 
 func keepFormerVolumes(ctx context.Context, w *writer, c *state.Cluster, s steps.KeepFormerVolumes) error {
-	return recordRetired(ctx, w, c, steps.RecordRetired{Volumes: s.Volumes})
+	return markVolumesOfRemovedMembers(ctx, w, c, steps.RecordRetired{Volumes: s.Volumes})
 }
 
 func giveUpRestore(ctx context.Context, w *writer, c *state.Cluster, s steps.GiveUpRestore) error {

@@ -103,7 +103,7 @@ func (w *lostWorld) reconcile() plan.Decision {
 			return d
 		}
 		var refused *RefusedError
-		if _, later := Later(err); err != nil && !later && !errors.As(err, &refused) {
+		if _, later := RetryDelayIfTransient(err); err != nil && !later && !errors.As(err, &refused) {
 			w.t.Fatalf("%s: %v", s, err)
 		}
 	}
@@ -327,7 +327,7 @@ func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 	}
 	e := w.operator
 	cached := closedInCache{e.Client, metadata.NoPodSelector(cluster.Name)}
-	err := switchCluster(t.Context(), &writer{Client: cached, live: e.Live, expect: e.Expect, cluster: c.Object}, c, steps.SwitchCluster{})
+	err := switchToNewCluster(t.Context(), &writer{Client: cached, live: e.Live, expect: e.Expect, cluster: c.Object}, c, steps.SwitchCluster{})
 	if err != nil {
 		t.Fatal(err)
 	}

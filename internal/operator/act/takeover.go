@@ -14,23 +14,23 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// liftTimeout bounds the call that lifts the fence of a takeover, so that the source etcd accepts writes again.
+// liftTimeout bounds the call that unblocks writes to the etcd that is being taken over (spec.adopt).
 const liftTimeout = 10 * time.Second
 
 func beginTakeOver(ctx context.Context, w *writer, c *state.Cluster, s steps.BeginTakeOver) error {
-	return changeTakeover(ctx, w, c, func(t *state.Takeover) {
+	return updateTakeoverRecord(ctx, w, c, func(t *state.Takeover) {
 		t.Trial, t.Fence = &s.Trial, records.FenceOf(c.Object, *c.Takeover())
 	})
 }
 
 func recordFinalCopy(ctx context.Context, w *writer, c *state.Cluster, s steps.RecordFinalCopy) error {
-	return changeTakeover(ctx, w, c, func(t *state.Takeover) {
-		t.Copy, t.FencedAt = &s.Copy, pauseStart(c, c.Takeover(), s.Copy)
+	return updateTakeoverRecord(ctx, w, c, func(t *state.Takeover) {
+		t.Copy, t.FencedAt = &s.Copy, writePauseStartTime(c, c.Takeover(), s.Copy)
 	})
 }
 
 func cancelTakeOver(ctx context.Context, w *writer, c *state.Cluster, s steps.CancelTakeOver) error {
-	if err := changeTakeover(ctx, w, c, func(t *state.Takeover) { t.Canceled = s.Why }); err != nil {
+	if err := updateTakeoverRecord(ctx, w, c, func(t *state.Takeover) { t.Canceled = s.Why }); err != nil {
 		return err
 	}
 	return restartBootstrap(ctx, w, c, steps.RestartBootstrap{
@@ -38,34 +38,34 @@ func cancelTakeOver(ctx context.Context, w *writer, c *state.Cluster, s steps.Ca
 	})
 }
 
-func (e *Executor) liftFence(ctx context.Context, c *state.Cluster, s steps.LiftFence) error {
+func (e *Executor) unblockSourceAndRecord(ctx context.Context, c *state.Cluster, s steps.LiftFence) error {
 	if r := c.Takeover(); r != nil && s.Intact && !r.Takeover.Intact {
-		// Lifting the fence destroys the proof that the source is intact. So the proof is recorded now, and the next
-		// reconcile lifts the fence.
-		return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Intact = true })
+		// Unblocking writes destroys the proof that the etcd being taken over is intact. So the proof is recorded now, and
+		// the next reconcile unblocks the writes.
+		return updateTakeoverRecord(ctx, e.writer(c), c, func(t *state.Takeover) { t.Intact = true })
 	}
-	if err := e.lift(ctx, c); err != nil {
+	if err := e.unblockSourceWrites(ctx, c); err != nil {
 		return err
 	}
-	return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Lifted = true })
+	return updateTakeoverRecord(ctx, e.writer(c), c, func(t *state.Takeover) { t.Lifted = true })
 }
 
-func recordReturn(ctx context.Context, w *writer, c *state.Cluster, _ steps.RecordReturn) error {
-	return changeTakeover(ctx, w, c, func(t *state.Takeover) {
+func recordSourceReachableForRollback(ctx context.Context, w *writer, c *state.Cluster, _ steps.RecordReturn) error {
+	return updateTakeoverRecord(ctx, w, c, func(t *state.Takeover) {
 		t.Return = &state.SourceReturn{At: c.Now.UTC(), Generation: c.Object.Generation}
 	})
 }
 
-func (e *Executor) resumeSource(ctx context.Context, c *state.Cluster, _ steps.ResumeSource) error {
-	if err := e.lift(ctx, c); err != nil {
+func (e *Executor) resumeSourceAfterRollback(ctx context.Context, c *state.Cluster, _ steps.ResumeSource) error {
+	if err := e.unblockSourceWrites(ctx, c); err != nil {
 		return err
 	}
-	return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Resumed = true })
+	return updateTakeoverRecord(ctx, e.writer(c), c, func(t *state.Takeover) { t.Resumed = true })
 }
 
-// pauseStart returns the earliest known time at which the source etcd stopped accepting writes. The time that the
-// copying Pod reports comes from its node's clock, so it counts as no earlier than the Pod's creation.
-func pauseStart(c *state.Cluster, r *state.Reseed, copied podresult.SourceReport) time.Time {
+// writePauseStartTime returns the earliest known time at which the source etcd stopped accepting writes. The time that
+// the copying Pod reports comes from its node's clock, so it counts as no earlier than the Pod's creation.
+func writePauseStartTime(c *state.Cluster, r *state.Reseed, copied podresult.SourceReport) time.Time {
 	start := r.Takeover.FencedAt
 	if start.IsZero() {
 		start = c.Now
@@ -80,7 +80,7 @@ func pauseStart(c *state.Cluster, r *state.Reseed, copied podresult.SourceReport
 	return start.UTC()
 }
 
-func (e *Executor) lift(ctx context.Context, c *state.Cluster) error {
+func (e *Executor) unblockSourceWrites(ctx context.Context, c *state.Cluster) error {
 	r := c.Takeover()
 	if r == nil {
 		return errRecordGone
@@ -97,9 +97,9 @@ func (e *Executor) lift(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// changeTakeover applies change to the takeover's record in the recovery ConfigMap, but only if the ConfigMap has not
-// changed since it was observed.
-func changeTakeover(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Takeover)) error {
+// updateTakeoverRecord applies change to the takeover's record in the recovery ConfigMap, but only if the ConfigMap has
+// not changed since it was observed.
+func updateTakeoverRecord(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Takeover)) error {
 	r := c.Takeover()
 	if r == nil {
 		return errRecordGone

@@ -16,7 +16,7 @@ import (
 // dryRunTakeover creates, as a dry run, the objects that a takeover will need. It returns why Kubernetes rejects one of
 // them; empty if it accepts all of them.
 func (e *Executor) dryRunTakeover(ctx context.Context, c *state.Cluster, d plan.TakeoverObjects) string {
-	for _, obj := range objectsOf(c, d) {
+	for _, obj := range takeoverObjectsToDryRun(c, d) {
 		err := e.Client.Create(ctx, obj, client.DryRunAll)
 		_, isPod := obj.(*corev1.Pod)
 		switch answer := dryrun.Classify(err); {
@@ -24,13 +24,13 @@ func (e *Executor) dryRunTakeover(ctx context.Context, c *state.Cluster, d plan.
 		case answer == dryrun.OverQuota && isPod:
 			// The trial Pod had the same resources, and the source's Pods still count.
 		default:
-			return state.StripVarying(fmt.Sprintf("%s: %v", describe(obj), err))
+			return state.StripVarying(fmt.Sprintf("%s: %v", kindAndName(obj), err))
 		}
 	}
 	return ""
 }
 
-func objectsOf(c *state.Cluster, d plan.TakeoverObjects) []client.Object {
+func takeoverObjectsToDryRun(c *state.Cluster, d plan.TakeoverObjects) []client.Object {
 	var all []client.Object
 	for _, a := range d.Slices {
 		all = append(all, network.AliasSlice(c, a, d.Routes))
@@ -39,7 +39,7 @@ func objectsOf(c *state.Cluster, d plan.TakeoverObjects) []client.Object {
 		all = append(all, network.AliasService(c.Object, a.Name, a.Headless))
 	}
 	if d.First != nil {
-		all = append(all, launchedPod(c.Object, *d.First), network.ClientService(c.Object),
+		all = append(all, buildMemberPod(c.Object, *d.First), network.ClientService(c.Object),
 			network.MemberService(c.Object, d.First.Incarnation.Slot))
 	}
 	if d.First != nil && c.Replicas() > 1 {

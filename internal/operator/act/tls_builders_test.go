@@ -84,7 +84,7 @@ func (w *world) do(c *state.Cluster, step steps.Step) error {
 	e := w.operator
 	writer := &writer{Client: e.Client, live: e.Live, expect: e.Expect, observer: e.Observer, cluster: c.Object}
 	if s, ok := step.(steps.SetAuthority); ok {
-		return setCA(w.t.Context(), writer, c, s)
+		return writeCASecret(w.t.Context(), writer, c, s)
 	}
 	return e.Do(w.t.Context(), c, step)
 }
@@ -146,7 +146,7 @@ const (
 
 func (f failure) check(t *testing.T, err error) {
 	t.Helper()
-	_, later := Later(err)
+	_, later := RetryDelayIfTransient(err)
 	got, refused := failed, (*RefusedError)(nil)
 	switch {
 	case err == nil:

@@ -23,9 +23,9 @@ import (
 // StorageClasses and quotas, so no event signals when one has changed.
 const refusedRetry = 5 * time.Minute
 
-// refusedSize is a volume size that Kubernetes refused. It is remembered, so that the operator does not ask again in
-// every reconcile.
-type refusedSize struct {
+// refusedVolumeSize is a volume size that Kubernetes refused. It is remembered, so that the operator does not ask again
+// in every reconcile.
+type refusedVolumeSize struct {
 	size  int64
 	until time.Time
 	pvc   steps.PVC
@@ -35,37 +35,37 @@ type refusedSize struct {
 // resizeVolumes changes the requested size of the PVCs. One rejection does not block the others.
 func (e *Executor) resizeVolumes(ctx context.Context, c *state.Cluster, s steps.ResizeVolumes) error {
 	w, mem, now := e.writer(c), e.memoryOf(c), e.Expect.now()
-	if last := mem.refusedSize; last.size == s.Size && now.Before(last.until) {
-		return growthRefused(c, s, last.pvc, last.err)
+	if last := mem.refusedVolumeSize; last.size == s.Size && now.Before(last.until) {
+		return volumeResizeRefusedError(c, s, last.pvc, last.err)
 	}
 	size := member.Bytes(w.cluster, s.Size)
 	var errs []error
-	var refused []refusedSize
+	var refused []refusedVolumeSize
 	for _, target := range s.PVCs {
 		pvc := &corev1.PersistentVolumeClaim{}
 		pvc.Namespace, pvc.Name = w.cluster.Namespace, target.Name
 		err := w.change(ctx, pvc, target.UID, func() {
-			member.Grow(pvc, size, s.Full, lastExit(c, target.Name, now))
+			member.Grow(pvc, size, s.Full, volumeGrowthTimestamp(c, target.Name, now))
 			member.RecordSizeInSpec(pvc, s.SizeInSpec)
 		})
 		if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
-			refused = append(refused, refusedSize{size: s.Size, until: now.Add(refusedRetry), pvc: target, err: err})
+			refused = append(refused, refusedVolumeSize{size: s.Size, until: now.Add(refusedRetry), pvc: target, err: err})
 		} else {
 			errs = append(errs, err)
 		}
 	}
 	if len(refused) > 0 {
 		// One rejection is enough to report: the PVCs have the same class and request the same size.
-		mem.refusedSize = refused[0]
-		errs = append(errs, growthRefused(c, s, refused[0].pvc, refused[0].err))
+		mem.refusedVolumeSize = refused[0]
+		errs = append(errs, volumeResizeRefusedError(c, s, refused[0].pvc, refused[0].err))
 	}
 	return errors.Join(errs...)
 }
 
-// lastExit returns the time to record for the growth of the PVC named target: now, or the last exit of the container
-// that uses the PVC if that is later, because the kubelet's clock may be ahead. If the container appeared to exit after
-// the volume had grown, the volume would keep growing.
-func lastExit(c *state.Cluster, target string, now time.Time) time.Time {
+// volumeGrowthTimestamp returns the time to record for the growth of the PVC named target: now, or the last exit of the
+// container that uses the PVC if that is later, because the kubelet's clock may be ahead. If the container appeared to
+// exit after the volume had grown, the volume would keep growing.
+func volumeGrowthTimestamp(c *state.Cluster, target string, now time.Time) time.Time {
 	for _, m := range c.Members {
 		if on := m.Volume != nil && m.Volume.Name == target && m.Pod != nil; on && m.Pod.LastExit != nil &&
 			m.Pod.LastExit.At.After(now) {
@@ -75,8 +75,8 @@ func lastExit(c *state.Cluster, target string, now time.Time) time.Time {
 	return now
 }
 
-// growthRefused says what Kubernetes rejected, and what an administrator can do.
-func growthRefused(c *state.Cluster, s steps.ResizeVolumes, target steps.PVC, cause error) error {
+// volumeResizeRefusedError says what Kubernetes rejected, and what an administrator can do.
+func volumeResizeRefusedError(c *state.Cluster, s steps.ResizeVolumes, target steps.PVC, cause error) error {
 	was, wanted := resource.NewQuantity(target.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
 	field := "storage.size"
 	if inSpec := member.StorageSize(c.Object); c.Object.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
@@ -98,12 +98,13 @@ func growthRefused(c *state.Cluster, s steps.ResizeVolumes, target steps.PVC, ca
 	case sizing.DownOnFullVolumes(c):
 		advice = reasons.RecoverToNewVolumes.With(c.Object.Name, c.Object.Namespace)
 	}
-	about := fmt.Sprintf("%s to %s: %s", was, wanted, reasonOf(cause))
+	about := fmt.Sprintf("%s to %s: %s", was, wanted, apiServerMessage(cause))
 	return &RefusedError{Step: s, Problems: reasons.Problems{reasons.GrowthRefused.With(about).Do(advice).Blocking()}}
 }
 
-// reasonOf returns the API server's own message, without the context that the operator has wrapped around the error.
-func reasonOf(err error) string {
+// apiServerMessage returns the API server's own message, without the context that the operator has wrapped around the
+// error.
+func apiServerMessage(err error) string {
 	var status apierrors.APIStatus
 	if errors.As(err, &status) {
 		return status.Status().Message

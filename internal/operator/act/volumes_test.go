@@ -106,7 +106,7 @@ func TestGrowthRefused_Advice(t *testing.T) {
 	} {
 		c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{MaxSize: tc.maxSize}}}
 		cause := &apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusForbidden, Message: tc.cause}}
-		err := growthRefused(&state.Cluster{Object: c}, step, steps.PVC{Name: "data", Request: tc.request}, cause)
+		err := volumeResizeRefusedError(&state.Cluster{Object: c}, step, steps.PVC{Name: "data", Request: tc.request}, cause)
 		var refused *RefusedError
 		if !errors.As(err, &refused) || !strings.Contains(refused.Problems[0].Text(), tc.cause+". "+tc.want) &&
 			!strings.Contains(refused.Problems[0].Text(), tc.want) {

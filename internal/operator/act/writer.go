@@ -45,7 +45,7 @@ func (w *writer) key() client.ObjectKey { return client.ObjectKeyFromObject(w.cl
 // create creates the object. If one of the same name exists, that is an error.
 func (w *writer) create(ctx context.Context, obj client.Object) error {
 	if err := w.Create(ctx, obj); err != nil {
-		return fmt.Errorf("create %s: %w", describe(obj), err)
+		return fmt.Errorf("create %s: %w", kindAndName(obj), err)
 	}
 	w.expect.Wrote(w.key(), obj)
 	return nil
@@ -61,10 +61,10 @@ func (w *writer) change(ctx context.Context, obj client.Object, uid types.UID, m
 		err = w.live.Get(ctx, key, obj)
 	}
 	if err != nil {
-		return fmt.Errorf("read %s: %w", describe(obj), err)
+		return fmt.Errorf("read %s: %w", kindAndName(obj), err)
 	}
 	if uid != "" && obj.GetUID() != uid {
-		return fmt.Errorf("%s was recreated: %w", describe(obj), errChanged)
+		return fmt.Errorf("%s was recreated: %w", kindAndName(obj), errChanged)
 	}
 	before, _ := obj.DeepCopyObject().(client.Object)
 	mutate()
@@ -72,7 +72,7 @@ func (w *writer) change(ctx context.Context, obj client.Object, uid types.UID, m
 		return nil
 	}
 	if err := w.Patch(ctx, obj, owned.Patch(before)); err != nil {
-		return fmt.Errorf("change %s: %w", describe(obj), err)
+		return fmt.Errorf("change %s: %w", kindAndName(obj), err)
 	}
 	w.expect.Wrote(w.key(), obj)
 	return nil
@@ -81,7 +81,7 @@ func (w *writer) change(ctx context.Context, obj client.Object, uid types.UID, m
 // update replaces the object, at the resource version that it carries.
 func (w *writer) update(ctx context.Context, obj client.Object) error {
 	if err := w.Update(ctx, obj); err != nil {
-		return fmt.Errorf("update %s: %w", describe(obj), err)
+		return fmt.Errorf("update %s: %w", kindAndName(obj), err)
 	}
 	w.expect.Wrote(w.key(), obj)
 	return nil
@@ -96,7 +96,7 @@ func (w *writer) remove(ctx context.Context, obj client.Object, opts ...client.D
 	}
 	err := w.Delete(ctx, obj, append(opts, client.Preconditions(pre))...)
 	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("delete %s: %w", describe(obj), err)
+		return fmt.Errorf("delete %s: %w", kindAndName(obj), err)
 	}
 	w.expect.Deleted(w.key(), obj)
 	return nil
@@ -112,41 +112,41 @@ func (w *writer) apply(ctx context.Context, desired client.Object) error {
 		// The cache selects by label, so it does not contain a foreign object of this name.
 		err = w.live.Get(ctx, key, seen)
 		if err == nil && w.belongsInCache(seen) {
-			return fmt.Errorf("%s is not in the cache yet: %w", describe(desired), errChanged)
+			return fmt.Errorf("%s is not in the cache yet: %w", kindAndName(desired), errChanged)
 		}
 	}
 	switch {
 	case apierrors.IsNotFound(err):
-		return w.recreate(ctx, desired)
+		return w.createAndReportIfDeleted(ctx, desired)
 	case err != nil:
-		return fmt.Errorf("read %s: %w", describe(desired), err)
+		return fmt.Errorf("read %s: %w", kindAndName(desired), err)
 	case metav1.GetControllerOf(seen) == nil && seen.GetLabels()[metadata.LabelCluster] == w.cluster.Name:
 		// An earlier EtcdCluster of this name was deleted with --cascade=orphan and left the object. The update below makes
 		// this cluster its owner.
-		if err := w.mayTakeOwnership(ctx, seen); err != nil {
+		if err := w.checkAdoptionIsSafe(ctx, seen); err != nil {
 			return err
 		}
 	case !metav1.IsControlledBy(seen, w.cluster):
-		return belongsToOther(describe(desired))
+		return ownershipConflictError(kindAndName(desired))
 	case seen.GetDeletionTimestamp() != nil:
 		return beingDeletedError(desired)
 	}
 	// Another operator may have raised a PDB that this one's cache does not show yet: that gives a conflict.
-	reverted, err := w.reconciler.Keep(seen, desired, w.store(ctx))
+	reverted, err := w.reconciler.Keep(seen, desired, w.optimisticWriteFunc(ctx))
 	if reverted && metav1.IsControlledBy(seen, w.cluster) && w.reverted != nil {
-		w.reverted(w.cluster, describe(desired)+" was changed by someone else, and the operator has reverted that")
+		w.reverted(w.cluster, kindAndName(desired)+" was changed by someone else, and the operator has reverted that")
 	}
 	return err
 }
 
-// store returns a function that writes an object unless it has changed since it was read.
-func (w *writer) store(ctx context.Context) owned.Write {
+// optimisticWriteFunc returns a function that writes an object unless it has changed since it was read.
+func (w *writer) optimisticWriteFunc(ctx context.Context) owned.Write {
 	return func(live, wanted client.Object) error {
 		if _, secret := wanted.(*corev1.Secret); secret { // which the operator may update, and not patch
 			return w.update(ctx, wanted)
 		}
 		if err := w.Patch(ctx, wanted, owned.Patch(live)); err != nil {
-			return fmt.Errorf("change %s: %w", describe(wanted), err)
+			return fmt.Errorf("change %s: %w", kindAndName(wanted), err)
 		}
 		if _, unwatched := wanted.(*unstructured.Unstructured); !unwatched {
 			w.expect.Wrote(w.key(), wanted)
@@ -161,10 +161,10 @@ func (w *writer) belongsInCache(o client.Object) bool {
 	return o.GetLabels()[metadata.LabelCluster] == w.cluster.Name && metav1.IsControlledBy(o, w.cluster)
 }
 
-// recreate creates a missing object. If the cluster was Ready for the current spec, its client Service, peer Service
-// and PodDisruptionBudget existed before. Recreating one of these is therefore reported as reverting someone else's
-// deletion.
-func (w *writer) recreate(ctx context.Context, desired client.Object) error {
+// createAndReportIfDeleted creates a missing object. If the cluster was Ready for the current spec, its client Service,
+// peer Service and PodDisruptionBudget existed before. Recreating one of these is therefore reported as reverting
+// someone else's deletion.
+func (w *writer) createAndReportIfDeleted(ctx context.Context, desired client.Object) error {
 	c := w.cluster
 	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	existed := ready != nil && ready.Reason == v1alpha1.ReasonAsSpecified && ready.ObservedGeneration == c.Generation &&
@@ -173,11 +173,11 @@ func (w *writer) recreate(ctx context.Context, desired client.Object) error {
 		}, desired.GetName())
 	err := w.create(ctx, desired)
 	if err == nil && existed && w.reverted != nil {
-		w.reverted(c, describe(desired)+" was deleted by someone else, and the operator has recreated it")
+		w.reverted(c, kindAndName(desired)+" was deleted by someone else, and the operator has recreated it")
 	}
 	return err
 }
 
-func describe(obj client.Object) string {
+func kindAndName(obj client.Object) string {
 	return fmt.Sprintf("%s %s", owned.KindOf(obj), obj.GetName())
 }

@@ -18,31 +18,33 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readAliases finds out who owns the Services in spec.clientService.aliases, and where they lead. The Services matter
-// once clients may connect, and before a takeover is approved. They are not read while a takeover blocks writes,
+// readAliasServices finds out who owns the Services in spec.clientService.aliases, and where they lead. The Services
+// matter once clients may connect, and before a takeover is approved. They are not read while a takeover blocks writes,
 // because the reads would prolong that pause.
-func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+func (o *Observer) readAliasServices(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	names, r := certs.Aliases(c.Object), c.Takeover()
 	if !c.Formed() && r == nil {
 		return nil
 	}
-	headless, err := readOwnSlices(ctx, reader, c)
+	headless, err := readAliasEndpointSlices(ctx, reader, c)
 	if err != nil || (!c.Formed() && r.Takeover.Trial != nil) {
 		return err
 	}
 	for _, name := range names {
-		a, err := o.readAlias(ctx, reader, c, name, slices.Contains(headless, name))
+		a, err := o.readAliasService(ctx, reader, c, name, slices.Contains(headless, name))
 		if err != nil {
 			return err
 		}
 		c.Aliases = append(c.Aliases, a)
 	}
-	return readRoutes(ctx, reader, c)
+	return readAliasTargets(ctx, reader, c)
 }
 
-// readOwnSlices fills in c.AliasSlices, from the cluster's EndpointSlices, and returns the names of the headless
-// aliases. An EndpointSlice outlasts its Service.
-func readOwnSlices(ctx context.Context, reader client.Reader, c *state.Cluster) (headless []string, err error) {
+// readAliasEndpointSlices fills in c.AliasSlices, from the cluster's EndpointSlices, and returns the names of the
+// headless aliases. An EndpointSlice outlasts its Service.
+func readAliasEndpointSlices(
+	ctx context.Context, reader client.Reader, c *state.Cluster,
+) (headless []string, err error) {
 	var list discoveryv1.EndpointSliceList
 	if err := reader.List(ctx, &list, client.InNamespace(c.Object.Namespace),
 		client.MatchingLabels(network.AliasSliceLabels(c.Object.Name))); err != nil {
@@ -63,7 +65,7 @@ func readOwnSlices(ctx context.Context, reader client.Reader, c *state.Cluster) 
 	return headless, nil
 }
 
-func (o *Observer) readAlias(
+func (o *Observer) readAliasService(
 	ctx context.Context, reader client.Reader, c *state.Cluster, name string, wasHeadless bool,
 ) (state.Alias, error) {
 	var svc corev1.Service
@@ -79,7 +81,7 @@ func (o *Observer) readAlias(
 	}
 	a := network.ParseAlias(c, &svc)
 	if len(a.PodNames) > 0 {
-		release, err := o.readRelease(ctx, c, svc.Annotations[network.AnnotationHelmRelease])
+		release, err := o.readHelmRelease(ctx, c, svc.Annotations[network.AnnotationHelmRelease])
 		if err != nil {
 			return a, err
 		}
@@ -87,14 +89,14 @@ func (o *Observer) readAlias(
 		a.ReleaseErr = release.problem
 	}
 	if a.Foreign && (c.TookOver() || slices.Contains(c.AliasSlices, name)) {
-		err = o.readOtherEndpoints(ctx, c, &a)
+		err = o.readNonMemberEndpoints(ctx, c, &a)
 	}
 	return a, err
 }
 
-// readOtherEndpoints finds the Pods other than members that an alias Service leads to. It asks the API server, because
-// a cache of foreign EndpointSlices would hold those of every Service.
-func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *state.Alias) error {
+// readNonMemberEndpoints finds the Pods other than members that an alias Service leads to. It asks the API server,
+// because a cache of foreign EndpointSlices would hold those of every Service.
+func (o *Observer) readNonMemberEndpoints(ctx context.Context, c *state.Cluster, a *state.Alias) error {
 	var list discoveryv1.EndpointSliceList
 	if err := o.Live.List(ctx, &list, client.InNamespace(c.Object.Namespace),
 		client.MatchingLabels{discoveryv1.LabelServiceName: a.Name}); err != nil {
@@ -114,7 +116,7 @@ func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *
 	return nil
 }
 
-func readRoutes(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+func readAliasTargets(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if len(c.Aliases) == 0 || (!c.TookOver() && len(c.AliasSlices)+len(certs.PodNames(c.Object)) == 0) {
 		return nil
 	}

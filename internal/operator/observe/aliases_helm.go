@@ -18,20 +18,20 @@ import (
 )
 
 // helmReleases are the Helm releases of a cluster's aliases, by name. Their Secrets are large, so each is read once.
-type helmReleases map[string]knownRelease
+type helmReleases map[string]cachedHelmRelease
 
-type knownRelease struct {
+type cachedHelmRelease struct {
 	network.HelmRelease
 	secret types.UID
 	// problem is why the release's Secret could not be decoded; empty if it was.
 	problem string
 }
 
-// readRelease returns the latest revision of a Helm release. Helm stores a revision before it runs its hooks.
-func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name string) (knownRelease, error) {
-	latest, err := o.latestRevision(ctx, c, name)
+// readHelmRelease returns the latest revision of a Helm release. Helm stores a revision before it runs its hooks.
+func (o *Observer) readHelmRelease(ctx context.Context, c *state.Cluster, name string) (cachedHelmRelease, error) {
+	latest, err := o.latestHelmRevision(ctx, c, name)
 	if latest == nil {
-		return knownRelease{}, err
+		return cachedHelmRelease{}, err
 	}
 	known := o.memoryOf(c).helmReleases
 	if known[name].secret == latest.UID {
@@ -39,28 +39,28 @@ func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name strin
 	}
 	var secret corev1.Secret
 	if err := getObject(ctx, o.Live, c, latest.Name, &secret); err != nil {
-		return knownRelease{}, fmt.Errorf("read Helm release %s: %w", name, err)
+		return cachedHelmRelease{}, fmt.Errorf("read Helm release %s: %w", name, err)
 	}
-	release := knownRelease{secret: latest.UID}
-	release.HelmRelease, err = parseOneAtATime(&secret)
+	release := cachedHelmRelease{secret: latest.UID}
+	release.HelmRelease, err = parseHelmReleaseSerially(&secret)
 	if err != nil {
 		release.problem = err.Error()
 	}
-	o.memoryOf(c).helmReleases = copyWith(known, name, release)
+	o.memoryOf(c).helmReleases = copyMapWithEntry(known, name, release)
 	return release, nil
 }
 
 // parsing keeps many workers from each unpacking a large release at the same time.
 var parsing sync.Mutex
 
-func parseOneAtATime(secret *corev1.Secret) (network.HelmRelease, error) {
+func parseHelmReleaseSerially(secret *corev1.Secret) (network.HelmRelease, error) {
 	parsing.Lock()
 	defer parsing.Unlock()
 	return network.ParseRelease(secret)
 }
 
-// latestRevision returns the metadata of the release's newest Secret, or nil if it has none.
-func (o *Observer) latestRevision(
+// latestHelmRevision returns the metadata of the release's newest Secret, or nil if it has none.
+func (o *Observer) latestHelmRevision(
 	ctx context.Context, c *state.Cluster, name string,
 ) (*metav1.PartialObjectMetadata, error) {
 	if name == "" {

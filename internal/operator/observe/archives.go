@@ -39,7 +39,7 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 		c.Archives[a.Name] = a.Spec.ClusterName
 		if a.Spec.ClusterName == c.Object.Name || a.Name == ptr.Deref(restored.ArchiveName, "") {
 			addArchiveSource(c, state.ArchiveSource{
-				Name: a.Name, Location: locationOf(a.DeepCopy()),
+				Name: a.Name, Location: archiveLocationOf(a.DeepCopy()),
 				Stored: ptr.Deref(a.Status.StoredRevision, 0), Received: ptr.Deref(a.Status.ReceivedRevision, 0),
 			})
 		}
@@ -58,7 +58,7 @@ func addArchiveSource(c *state.Cluster, a state.ArchiveSource) {
 	}), a)
 }
 
-func locationOf(a *v1alpha1.EtcdArchive) v1alpha1.ArchiveLocation {
+func archiveLocationOf(a *v1alpha1.EtcdArchive) v1alpha1.ArchiveLocation {
 	return v1alpha1.ArchiveLocation{
 		Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name, ServiceAccountName: a.Spec.ServiceAccountName,
 		Encryption: a.Spec.Encryption,

@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// answers are etcd's responses in one observation.
-type answers struct {
+// etcdResponses are etcd's responses in one observation.
+type etcdResponses struct {
 	probes map[types.UID]state.Probe
 	list   []etcd.Member
 	etcd   state.Etcd
@@ -52,8 +52,8 @@ func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 
 // askEtcd probes all members concurrently, each call with its own deadline, and queries one of them about the cluster.
 // It does not wait for the process of a member that etcd does not list, which is about to exit and responds slowly.
-func (o *Observer) askEtcd(ctx context.Context, c *state.Cluster, pods []state.Pod) (a answers) {
-	a = answers{probes: map[types.UID]state.Probe{}, raftVoters: map[uint64]state.RaftVoters{}}
+func (o *Observer) askEtcd(ctx context.Context, c *state.Cluster, pods []state.Pod) (a etcdResponses) {
+	a = etcdResponses{probes: map[types.UID]state.Probe{}, raftVoters: map[uint64]state.RaftVoters{}}
 	if c.Latch != nil {
 		a.etcd.ClusterID = c.Latch.ClusterID
 	}
@@ -64,86 +64,87 @@ func (o *Observer) askEtcd(ctx context.Context, c *state.Cluster, pods []state.P
 	probes := probeAll(probing, clients)
 	// No request continues in the background. The next observation asks again.
 	defer func() { stop(); a.drainProbes(probes, len(clients)) }()
-	speaker := a.askSpeaker(ctx, pods, clients, probes)
-	o.askLeaders(ctx, c, &a, pods, clients)
-	if leader := a.probes[speaker].Leader; a.etcd.Listed && a.leadsMinority(leader) {
+	speaker := a.askBestMemberAboutCluster(ctx, pods, clients, probes)
+	o.checkLeadersRaftVoters(ctx, c, &a, pods, clients)
+	if leader := a.probes[speaker].Leader; a.etcd.Listed && a.isMinorityLeader(leader) {
 		a.minorityLeader, a.list, a.etcd = leader, nil, state.Etcd{ClusterID: a.etcd.ClusterID}
-		speaker = a.askSpeaker(ctx, pods, clients, probes)
+		speaker = a.askBestMemberAboutCluster(ctx, pods, clients, probes)
 	}
 	if !a.etcd.Listed && c.Formed() {
-		a.askOwnLists(ctx, pods, clients)
+		a.askLocalMemberLists(ctx, pods, clients)
 	}
 	if a.etcd.Serving {
 		if o.memoryOf(c).latency.NeedsEntry(c.Now) {
-			// Part of the measurement, and so not a step: the reads show a slow disk only right after a raft entry.
+			// Listing the alarms adds a raft entry, and the timed reads show a slow disk only right after an entry. So this
+			// request belongs to the measurement, and is not a planned step.
 			_, _ = clients[speaker].Alarms(ctx)
 		}
-		a.askVoters(ctx, pods, clients, speaker)
+		a.probeVotersWithReads(ctx, pods, clients, speaker)
 	}
 	if speaker == "" {
 		a.etcd.Err = "no voter responds"
 		return a
 	}
-	o.askDetails(ctx, c, &a, pods, clients, speaker)
+	o.askAlarmsHistoryAndVersions(ctx, c, &a, pods, clients, speaker)
 	return a
 }
 
-// askDetails asks about alarms, the history and versions, each only while it can matter.
-func (o *Observer) askDetails(
-	ctx context.Context, c *state.Cluster, a *answers, pods []state.Pod, clients podClients, speaker types.UID,
+// askAlarmsHistoryAndVersions asks about alarms, the history and versions, each only while it can matter.
+func (o *Observer) askAlarmsHistoryAndVersions(
+	ctx context.Context, c *state.Cluster, a *etcdResponses, pods []state.Pod, clients podClients, speaker types.UID,
 ) {
-	if a.reportsErrors() {
+	if a.anyMemberReportsErrors() {
 		a.askAlarms(ctx, clients[speaker])
-		a.askHistory(ctx, withPods(c, pods), clients[speaker], a.probes[speaker].Revision)
+		a.askIfHistoryCompacted(ctx, clusterWithPodsAsMembers(c, pods), clients[speaker], a.probes[speaker].Revision)
 	}
 	if a.etcd.Serving {
 		at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
 		m := state.Member{Pod: &pods[at], Probe: a.probes[speaker]}
-		a.etcd.History.Growing = !a.reportsErrors() && o.historyGrows(ctx, c, clients[speaker], m)
-		a.etcd.History.MostlyCurrent = o.mostlyCurrent(ctx, c, clients[speaker], m)
+		a.etcd.History.Growing = !a.anyMemberReportsErrors() && o.historyGrowsUncompacted(ctx, c, clients[speaker], m)
+		a.etcd.History.MostlyCurrent = o.isDatabaseMostlyCurrentKeys(ctx, c, clients[speaker], m)
 	}
-	if a.etcd.Listed && a.minorsDiffer(c) {
+	if a.etcd.Listed && a.minorVersionsDiffer(c) {
 		a.askVersions(ctx, pods, clients, speaker)
-	} else if a.etcd.Listed && awaitsFirstVersion(c, a.probes[speaker]) {
+	} else if a.etcd.Listed && needsClusterVersionForSnapshot(c, a.probes[speaker]) {
 		a.etcd.ClusterVersion, _ = clients[speaker].ClusterVersion(ctx) // the next observation asks again
 	}
 }
 
-// askSpeaker chooses the member to ask about the cluster as a whole (the speaker), and asks it while the other members'
-// probes arrive.
-func (a *answers) askSpeaker(
-	ctx context.Context, pods []state.Pod, clients podClients, probes <-chan answer,
+// askBestMemberAboutCluster chooses the member to ask about the cluster as a whole (the speaker), and asks it while the
+// other members' probes arrive.
+func (a *etcdResponses) askBestMemberAboutCluster(
+	ctx context.Context, pods []state.Pod, clients podClients, probes <-chan probeResult,
 ) types.UID {
-	a.collectProbes(probes, len(clients), func() bool { return a.probes[chooseSpeaker(pods, *a)].ClaimsLeadership() })
-	speaker := chooseSpeaker(pods, *a)
+	a.collectProbes(probes, len(clients), func() bool { return a.probes[chooseMemberToAsk(pods, *a)].ClaimsLeadership() })
+	speaker := chooseMemberToAsk(pods, *a)
 	if speaker != "" {
-		a.askCluster(ctx, clients[speaker])
+		a.askMemberListAndQuorum(ctx, clients[speaker])
 	}
 	a.collectProbes(probes, len(clients), func() bool { return a.etcd.Listed && a.hasAllProbes(pods, clients) })
 	// The first member that claimed to lead may have been cut off without noticing yet.
-	if better := chooseSpeaker(pods, *a); !a.etcd.Listed && better != speaker {
+	if better := chooseMemberToAsk(pods, *a); !a.etcd.Listed && better != speaker {
 		speaker = better
-		a.askCluster(ctx, clients[speaker])
+		a.askMemberListAndQuorum(ctx, clients[speaker])
 	}
 	return speaker
 }
 
-// answer is one process's response to a status request.
-type answer struct {
+// probeResult is one process's response to a status request.
+type probeResult struct {
 	pod   types.UID
 	probe state.Probe
 }
 
-func probeAll(ctx context.Context, clients map[types.UID]etcd.Client) <-chan answer {
-	results := make(chan answer, len(clients))
+func probeAll(ctx context.Context, clients map[types.UID]etcd.Client) <-chan probeResult {
+	results := make(chan probeResult, len(clients))
 	for uid, client := range clients {
-		go func() { results <- answer{uid, probeStatus(ctx, client)} }()
+		go func() { results <- probeResult{uid, probeStatus(ctx, client)} }()
 	}
 	return results
 }
 
 // collectProbes receives answers until all have come, or enough have.
-func (a *answers) collectProbes(results <-chan answer, total int, enough func() bool) {
+func (a *etcdResponses) collectProbes(results <-chan probeResult, total int, enough func() bool) {
 	for len(a.probes) < total && !enough() {
 		r := <-results
 		a.probes[r.pod] = r.probe
@@ -151,14 +152,14 @@ func (a *answers) collectProbes(results <-chan answer, total int, enough func() 
 }
 
 // drainProbes waits until the abandoned requests have finished.
-func (a *answers) drainProbes(results <-chan answer, total int) {
+func (a *etcdResponses) drainProbes(results <-chan probeResult, total int) {
 	for n := len(a.probes); n < total; n++ {
 		<-results
 	}
 }
 
 // hasAllProbes reports whether every process of a listed member has answered or failed to.
-func (a *answers) hasAllProbes(pods []state.Pod, clients map[types.UID]etcd.Client) bool {
+func (a *etcdResponses) hasAllProbes(pods []state.Pod, clients map[types.UID]etcd.Client) bool {
 	for _, p := range pods {
 		_, asked := clients[p.UID]
 		_, heard := a.probes[p.UID]
@@ -203,9 +204,9 @@ func probeStatus(ctx context.Context, client etcd.Client) state.Probe {
 	}
 }
 
-// chooseSpeaker picks the member to ask about the cluster: the leader if it answers, else any voter that knows a
+// chooseMemberToAsk picks the member to ask about the cluster: the leader if it answers, else any voter that knows a
 // leader. A learner cannot list the members (etcd server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
-func chooseSpeaker(pods []state.Pod, a answers) types.UID {
+func chooseMemberToAsk(pods []state.Pod, a etcdResponses) types.UID {
 	best, leader, term := types.UID(""), types.UID(""), uint64(0)
 	for _, p := range pods {
 		pr := a.probes[p.UID]
@@ -228,9 +229,9 @@ func chooseSpeaker(pods []state.Pod, a answers) types.UID {
 	return best
 }
 
-// askCluster gets the member list, tries a read, and checks the operator's permissions. The list and the read are
-// linearizable, so each success proves that a majority serves.
-func (a *answers) askCluster(ctx context.Context, client etcd.Client) {
+// askMemberListAndQuorum gets the member list, tries a read, and checks the operator's permissions. The list and the
+// read are linearizable, so each success proves that a majority serves.
+func (a *etcdResponses) askMemberListAndQuorum(ctx context.Context, client etcd.Client) {
 	e := state.Etcd{ClusterID: a.etcd.ClusterID}
 	var list etcd.MemberList
 	var listErr, readErr, permissionsErr error

@@ -53,7 +53,7 @@ func TestChoose_MemberToQuery(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			_, o, a := read(test.cluster)
-			if got := chooseSpeaker(o.pods, a); got != test.want {
+			if got := chooseMemberToAsk(o.pods, a); got != test.want {
 				t.Errorf("chose %q, want %q", got, test.want)
 			}
 		})

@@ -13,9 +13,9 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// minorsDiffer reports whether a member runs a minor version other than the desired one. An upgrade or downgrade is
-// then requested, in progress, or complete but not recorded yet.
-func (a *answers) minorsDiffer(c *state.Cluster) bool {
+// minorVersionsDiffer reports whether a member runs a minor version other than the desired one. An upgrade or downgrade
+// is then requested, in progress, or complete but not recorded yet.
+func (a *etcdResponses) minorVersionsDiffer(c *state.Cluster) bool {
 	if c.Latch != nil && releases.Minor(c.Latch.Version) != releases.Minor(c.Version()) {
 		return true
 	}
@@ -27,16 +27,16 @@ func (a *answers) minorsDiffer(c *state.Cluster) bool {
 	return false
 }
 
-// awaitsFirstVersion reports whether Cluster.SnapshotTask needs the cluster version, because the cluster's first raft
-// snapshot is not recorded yet, and the member's release can forget voters.
-func awaitsFirstVersion(c *state.Cluster, p state.Probe) bool {
+// needsClusterVersionForSnapshot reports whether Cluster.SnapshotTask needs the cluster version, because the cluster's
+// first raft snapshot is not recorded yet, and the member's release can forget voters.
+func needsClusterVersionForSnapshot(c *state.Cluster, p state.Probe) bool {
 	return c.Formed() && c.Latch.RaftSnapshot.Voters == "" && p.StorageVersion == "" &&
 		releases.StaleVoters.Affects(p.Version)
 }
 
 // askVersions asks for what an upgrade depends on: the cluster version, and whether all members have the same member
 // list.
-func (a *answers) askVersions(
+func (a *etcdResponses) askVersions(
 	ctx context.Context, pods []state.Pod, clients map[types.UID]etcd.Client, speaker types.UID,
 ) {
 	if minor, err := clients[speaker].ClusterVersion(ctx); err == nil {
@@ -64,9 +64,9 @@ func (a *answers) askVersions(
 	slices.Sort(a.etcd.ListsDiffer)
 }
 
-// readVersionStall records since when etcd has failed to decide its cluster version, and under which leaders. The
-// leaders are remembered until etcd has decided, or the upgrade is withdrawn.
-func (o *Observer) readVersionStall(c *state.Cluster) {
+// trackUndecidedClusterVersion records since when etcd has failed to decide its cluster version, and under which
+// leaders. The leaders are remembered until etcd has decided, or the upgrade is withdrawn.
+func (o *Observer) trackUndecidedClusterVersion(c *state.Cluster) {
 	stall, e := &o.memoryOf(c).versionStall, c.Etcd
 	switch {
 	case releases.UndecidedVersion.Affects(c.Version()), e.ClusterVersion != "" && !e.VersionUndecided:

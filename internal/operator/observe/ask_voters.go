@@ -11,10 +11,12 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// askVoters reads linearizably through the voters that follow the same leader as the speaker, the member that was asked
-// about the cluster. Their status proves too little: a member still names its leader while its disk hangs, or while it
-// gets heartbeats and no entries.
-func (a *answers) askVoters(ctx context.Context, pods []state.Pod, clients podClients, speaker types.UID) {
+// probeVotersWithReads reads linearizably through the voters that follow the same leader as the speaker, the member
+// that was asked about the cluster. Their status proves too little: a member still names its leader while its disk
+// hangs, or while it gets heartbeats and no entries.
+func (a *etcdResponses) probeVotersWithReads(
+	ctx context.Context, pods []state.Pod, clients podClients, speaker types.UID,
+) {
 	failures := make([]error, len(pods))
 	var wg sync.WaitGroup
 	for i, p := range pods {

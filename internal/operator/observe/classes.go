@@ -15,7 +15,7 @@ import (
 // without them.
 func (o *Observer) readStorageClasses(ctx context.Context, c *state.Cluster) {
 	missing := map[string]bool{}
-	for _, v := range awaitedVolumes(c, func(why string) bool { return why != "" }) {
+	for _, v := range volumesOfUnscheduledPods(c, func(why string) bool { return why != "" }) {
 		if v.PersistentVolume != "" || v.ActualStorageClass == "" {
 			continue
 		}
@@ -27,8 +27,9 @@ func (o *Observer) readStorageClasses(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// awaitedVolumes returns the volumes of unscheduled member, restore and recovery Pods whose waiting reason matches.
-func awaitedVolumes(c *state.Cluster, because func(string) bool) []*state.Volume {
+// volumesOfUnscheduledPods returns the volumes of unscheduled member, restore and recovery Pods whose waiting reason
+// matches.
+func volumesOfUnscheduledPods(c *state.Cluster, because func(string) bool) []*state.Volume {
 	var volumes []*state.Volume
 	for _, m := range c.Members {
 		if m.Pod != nil && m.Volume != nil && because(m.Pod.Waiting) && m.Pod.Node == "" {

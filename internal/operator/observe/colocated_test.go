@@ -87,7 +87,7 @@ func TestFindColocated(t *testing.T) {
 			}
 			api := kubetest.New(t, objects...)
 			o := &Observer{Live: api}
-			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readPlacement(t.Context(), api, c)); err != nil {
+			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readSchedulingOptions(t.Context(), api, c)); err != nil {
 				t.Fatal(err)
 			}
 			for _, m := range c.Members {

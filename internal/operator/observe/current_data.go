@@ -18,19 +18,21 @@ const (
 	retrySample     = time.Minute
 )
 
-// keySample is the last estimate of what fills the database.
-type keySample struct {
+// currentKeysEstimate is the last estimate of what fills the database.
+type currentKeysEstimate struct {
 	at              time.Time
 	revision, inUse int64
 	failed, current bool
 }
 
-// mostlyCurrent reports whether the member's database fills at least half of its quota, mostly with current keys rather
-// than history. Without an estimate, the result is false.
-func (o *Observer) mostlyCurrent(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
-	last := &o.memoryOf(c).keySample
+// isDatabaseMostlyCurrentKeys reports whether the member's database fills at least half of its quota, mostly with
+// current keys rather than history. Without an estimate, the result is false.
+func (o *Observer) isDatabaseMostlyCurrentKeys(
+	ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member,
+) bool {
+	last := &o.memoryOf(c).currentKeysEstimate
 	if !m.UsesQuota(state.HistoryHintPercent) {
-		*last = keySample{}
+		*last = currentKeysEstimate{}
 	} else if last.isOutdated(c.Now, m) {
 		size, err := client.CurrentSize(ctx)
 		last.at, last.revision, last.inUse, last.failed = c.Now, m.Probe.Revision, m.Probe.DBSizeInUse, err != nil
@@ -41,7 +43,7 @@ func (o *Observer) mostlyCurrent(ctx context.Context, c *state.Cluster, client e
 	return last.current
 }
 
-func (s keySample) isOutdated(now time.Time, m state.Member) bool {
+func (s currentKeysEstimate) isOutdated(now time.Time, m state.Member) bool {
 	if s.failed {
 		return now.Sub(s.at) >= retrySample
 	}

@@ -45,7 +45,7 @@ func TestMostlyCurrent_SamplesRarely(t *testing.T) {
 		c.Now = c.Now.Add(step.after)
 		client := &sampled{current: step.current}
 		m := state.Member{Probe: state.Probe{Answered: true, Revision: step.revision, Quota: 1000, DBSizeInUse: step.inUse}}
-		if got := o.mostlyCurrent(t.Context(), c, client, m); got != step.want || client.asked != step.asks {
+		if got := o.isDatabaseMostlyCurrentKeys(t.Context(), c, client, m); got != step.want || client.asked != step.asks {
 			t.Errorf("%s: mostly current is %t, and etcd was asked: %t", step.name, got, client.asked)
 		}
 	}

@@ -13,9 +13,9 @@ import (
 // usualMount is how long a Pod may wait for its volume before its events are read.
 const usualMount = 15 * time.Second
 
-// readDetaches finds the Pods whose volumes are still attached to another node. Only their events show that, because
-// the operator has no permission for VolumeAttachments.
-func (o *Observer) readDetaches(ctx context.Context, c *state.Cluster) {
+// findPodsAwaitingVolumeDetach finds the Pods whose volumes are still attached to another node. Only their events show
+// that, because the operator has no permission for VolumeAttachments.
+func (o *Observer) findPodsAwaitingVolumeDetach(ctx context.Context, c *state.Cluster) {
 	for _, m := range c.Members {
 		p := m.Pod
 		if p == nil || m.Volume == nil || p.Waiting != member.ReasonContainerCreating || c.Now.Sub(p.Created) < usualMount {

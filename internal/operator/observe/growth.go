@@ -15,8 +15,9 @@ const (
 	longestCompactionLag = 48 * time.Hour
 )
 
-// revisionMark is a revision that the operator tracks to find out whether anyone compacts a nearly full database.
-type revisionMark struct {
+// compactionCheckpoint is a revision that the operator tracks to find out whether anyone compacts a nearly full
+// database.
+type compactionCheckpoint struct {
 	cluster  uint64
 	revision int64
 	// set is when the revision was the latest, and checked is when the database was last seen.
@@ -27,12 +28,14 @@ type revisionMark struct {
 	missed bool
 }
 
-// historyGrows reports whether the member's database is nearly full and no client, such as kube-apiserver, compacts it.
-// That is certain if half of all revisions are still readable. After a restore, which skips many revisions, or after an
-// earlier compaction, the lack of compaction shows only over time.
-func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
+// historyGrowsUncompacted reports whether the member's database is nearly full and no client, such as kube-apiserver,
+// compacts it. That is certain if half of all revisions are still readable. After a restore, which skips many
+// revisions, or after an earlier compaction, the lack of compaction shows only over time.
+func (o *Observer) historyGrowsUncompacted(
+	ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member,
+) bool {
 	if c.AutoCompaction() != nil || !m.UsesQuota(state.HistoryAlertPercent) {
-		o.memoryOf(c).historyMark = revisionMark{}
+		o.memoryOf(c).historyMark = compactionCheckpoint{}
 		return false
 	}
 	mark := o.memoryOf(c).historyMark.resetIfStale(c, m.Probe)
@@ -54,9 +57,9 @@ func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client et
 
 // resetIfStale returns the mark to check now. It starts over for a new cluster ID, and after hibernation or a long
 // outage, in which no client could compact. A warning in the status survives a restart of the operator.
-func (r revisionMark) resetIfStale(c *state.Cluster, p state.Probe) revisionMark {
+func (r compactionCheckpoint) resetIfStale(c *state.Cluster, p state.Probe) compactionCheckpoint {
 	if r.cluster != p.ClusterID || c.Now.Sub(r.checked) > compactionLag {
-		r = revisionMark{
+		r = compactionCheckpoint{
 			cluster: p.ClusterID, revision: p.Revision, set: c.Now, lag: compactionLag,
 			missed: c.Remembered().HistoryGrowing,
 		}
@@ -67,7 +70,7 @@ func (r revisionMark) resetIfStale(c *state.Cluster, p state.Probe) revisionMark
 
 // advanceTo moves the mark forward after a compaction. A client that was late gets more time, so that the warning does
 // not flap with each of its runs.
-func (r revisionMark) advanceTo(now time.Time, revision int64) revisionMark {
+func (r compactionCheckpoint) advanceTo(now time.Time, revision int64) compactionCheckpoint {
 	if r.missed {
 		r.lag = min(max(r.lag, 2*now.Sub(r.set)), longestCompactionLag)
 	}

@@ -32,7 +32,7 @@ func TestHistoryGrows_AfterRestore(t *testing.T) {
 			o = &Observer{}
 		}
 		m := state.Member{Probe: state.Probe{Answered: true, Revision: step.revision, Quota: 1000, DBSizeInUse: 800}}
-		if got := o.historyGrows(t.Context(), c, compactable{compacted: step.compacted}, m); got != step.want {
+		if got := o.historyGrowsUncompacted(t.Context(), c, compactable{compacted: step.compacted}, m); got != step.want {
 			t.Errorf("%s: growing is %t, want %t", step.name, got, step.want)
 		}
 		if c.Object.Status.Waits = nil; step.want {

@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/hashing"
 )
 
-// Hashes returns the cluster's scheduler of data comparisons, through which the results of the step HashData reach
-// later observations.
+// Hashes returns the scheduler that compares hashes of the members' data to detect corruption. The step HashData stores
+// its results there, and later observations read them.
 func (o *Observer) Hashes(c *state.Cluster) *hashing.Scheduler { return &o.memoryOf(c).hashes }
 
-func (o *Observer) recallHashes(ctx context.Context, c *state.Cluster) {
+func (o *Observer) addDataHashResults(ctx context.Context, c *state.Cluster) {
 	o.Hashes(c).Update(c, hashing.Readings{
 		Operation: func(key string) etcd.Operation { return o.Operations.Of(clusterKey(c), key) },
 		Compacted: func(m state.Member, revision int64) bool {

@@ -15,9 +15,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readIssuance asks cert-manager why a certificate is missing, unusable or not renewed. It reads live, because the
-// operator does not watch kinds that may not be installed. The answer only improves a message, so errors are ignored.
-func (o *Observer) readIssuance(ctx context.Context, c *state.Cluster) {
+// explainUnissuedCertificates asks cert-manager why a certificate is missing, unusable or not renewed. It reads live,
+// because the operator does not watch kinds that may not be installed. The answer only improves a message, so errors
+// are ignored.
+func (o *Observer) explainUnissuedCertificates(ctx context.Context, c *state.Cluster) {
 	if c.TLS == nil || metadata.TLSMode(c.Object) != v1alpha1.TLSCertManager {
 		return
 	}
@@ -46,24 +47,26 @@ func (o *Observer) whyNotIssued(ctx context.Context, c *state.Cluster, wanted *u
 	}
 	revision, _, _ := unstructured.NestedInt64(certificate.Object, "status", "revision")
 	if getObject(ctx, o.Live, c, fmt.Sprintf("%s-%d", wanted.GetName(), revision+1), request) == nil {
-		why := cmp.Or(messageIf(request, "Denied", metav1.ConditionTrue), messageIf(request, "Ready", metav1.ConditionFalse))
-		if messageIf(request, "Approved", metav1.ConditionTrue) == "" {
+		why := cmp.Or(conditionMessageIfStatus(request, "Denied", metav1.ConditionTrue),
+			conditionMessageIfStatus(request, "Ready", metav1.ConditionFalse))
+		if conditionMessageIfStatus(request, "Approved", metav1.ConditionTrue) == "" {
 			why = cmp.Or(why, "it has not been approved")
 		}
 		if why != "" {
 			return "CertificateRequest " + request.GetName() + ": " + why
 		}
 	}
-	why := cmp.Or(messageIf(certificate, "Issuing", metav1.ConditionFalse),
-		messageIf(certificate, "Ready", metav1.ConditionFalse))
+	why := cmp.Or(conditionMessageIfStatus(certificate, "Issuing", metav1.ConditionFalse),
+		conditionMessageIfStatus(certificate, "Ready", metav1.ConditionFalse))
 	if why == "" {
 		return ""
 	}
 	return "Certificate " + certificate.GetName() + ": " + why
 }
 
-// messageIf returns the message of a condition in one line, or else its type; empty unless it has that status.
-func messageIf(obj *unstructured.Unstructured, kind string, status metav1.ConditionStatus) string {
+// conditionMessageIfStatus returns the message of a condition in one line, or else its type; empty unless it has that
+// status.
+func conditionMessageIfStatus(obj *unstructured.Unstructured, kind string, status metav1.ConditionStatus) string {
 	conditions, _, _ := unstructured.NestedSlice(obj.Object, "status", "conditions")
 	for _, item := range conditions {
 		if cond, _ := item.(map[string]any); cond["type"] == kind && cond["status"] == string(status) {

@@ -37,7 +37,7 @@ func TestReadIssuance_AddsCertManagerReason(t *testing.T) {
 			[3]string{"Approved", "True", ""}, [3]string{"Ready", "False", "issuer not found"}),
 	} {
 		c := statetest.Formed(3).TLS().From(v1alpha1.TLSCertManager).ExternalProblem(state.PeerCertificate, "missing").Build()
-		(&Observer{Live: kubetest.New(t, objects...)}).readIssuance(t.Context(), c)
+		(&Observer{Live: kubetest.New(t, objects...)}).explainUnissuedCertificates(t.Context(), c)
 		if got := c.TLS.Certificates[state.PeerCertificate].External.Problem; got != "missing"+want {
 			t.Errorf("the problem is %q, want %q", got, "missing"+want)
 		}

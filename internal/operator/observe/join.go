@@ -11,28 +11,28 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// joinMembers combines the Pods, the PVCs and etcd's answers into members. Who is a member comes from etcd's list if
-// that is known. Before the first quorum it comes from the bootstrap record (the latch). Otherwise it comes from the
+// assembleMembers combines the Pods, the PVCs and etcd's answers into members. Who is a member comes from etcd's list
+// if that is known. Before the first quorum it comes from the bootstrap record (the latch). Otherwise it comes from the
 // volumes that are not retired (or, with ephemeral storage, from the Pods).
-func joinMembers(c *state.Cluster, o objects, a answers) {
+func assembleMembers(c *state.Cluster, o podsAndVolumes, a etcdResponses) {
 	c.Etcd = a.etcd
-	o = assignToReseeds(c, o)
-	c.Retained = usableRetiredVolumes(o.volumes)
+	o = assignObjectsToRecoveries(c, o)
+	c.Retained = usableVolumesOfRemovedMembers(o.volumes)
 	o = dropOtherClustersObjects(c, o)
 	switch {
 	case c.Latch == nil:
-		// Without the latch it is not known which cluster's list this is.
+		// Without the bootstrap record (the latch ConfigMap), the member list could belong to another etcd cluster.
 		c.Etcd.Listed = false
-		addMembersWithData(c, o, newestGenerations(o))
+		addMembersWithData(c, o, newestBootstrapAttempts(o))
 	case !c.Latch.Formed:
-		addLatchMembers(c, a.list)
+		addBootstrapMembers(c, a.list)
 	case c.Etcd.Listed:
 		addListedMembers(c, a.list)
 	default:
-		addMembersWithData(c, o, generations{state.BaseToken(c.Latch.Token): c.Latch.Generation})
-		c.Etcd.Unmanaged = addedByHand(c, a.ownLists)
+		addMembersWithData(c, o, bootstrapAttempts{state.BaseToken(c.Latch.Token): c.Latch.Generation})
+		c.Etcd.Unmanaged = votersAddedByHand(c, a.ownLists)
 	}
-	assignToMembers(c, o)
+	assignPodsAndVolumesToMembers(c, o)
 	for i := range c.Members {
 		m := &c.Members[i]
 		m.Launched = c.Latch != nil && slices.Contains(c.Latch.Launched, m.ID)
@@ -42,7 +42,7 @@ func joinMembers(c *state.Cluster, o objects, a answers) {
 			continue
 		}
 		m.Probe = a.probes[m.Pod.UID]
-		checkResponder(c, m)
+		checkProbeIdentity(c, m)
 	}
 	slices.SortFunc(c.Members, func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
 	slices.SortFunc(c.Leftovers.Foreign, func(a, b state.ForeignObject) int {
@@ -50,9 +50,9 @@ func joinMembers(c *state.Cluster, o objects, a answers) {
 	})
 }
 
-// checkResponder drops or flags a response that came from the wrong member or cluster. When a node is gone, its Pod's
-// address may have been reassigned to another Pod, of this cluster or of another one.
-func checkResponder(c *state.Cluster, m *state.Member) {
+// checkProbeIdentity drops or flags a response that came from the wrong member or cluster. When a node is gone, its
+// Pod's address may have been reassigned to another Pod, of this cluster or of another one.
+func checkProbeIdentity(c *state.Cluster, m *state.Member) {
 	foreign := c.Etcd.ClusterID != 0 && m.Probe.ClusterID != c.Etcd.ClusterID
 	switch certain := m.Pod.Ready && !m.Pod.Terminating; {
 	case !m.Probe.Answered:
@@ -65,9 +65,9 @@ func checkResponder(c *state.Cluster, m *state.Member) {
 	}
 }
 
-// addLatchMembers adds the members that the bootstrap starts. etcd's member list, when there is one, shows which have
-// started.
-func addLatchMembers(c *state.Cluster, list []etcd.Member) {
+// addBootstrapMembers adds the members that the bootstrap starts. etcd's member list, when there is one, shows which
+// have started.
+func addBootstrapMembers(c *state.Cluster, list []etcd.Member) {
 	for _, in := range records.LatchMembers(c.Object, *c.Latch) {
 		m := state.Member{Slot: in.Slot, Name: metadata.MemberName(c.Object.Name, in.Slot), ID: in.MemberID}
 		for _, l := range list {
@@ -99,13 +99,13 @@ func addListedMembers(c *state.Cluster, list []etcd.Member) {
 	}
 }
 
-// generations maps the token that all bootstrap attempts of one cluster share (state.BaseToken) to the number of the
-// current attempt.
-type generations map[string]int64
+// bootstrapAttempts maps the token that all bootstrap attempts of one cluster share (state.BaseToken) to the number of
+// the current attempt.
+type bootstrapAttempts map[string]int64
 
 // addMembersWithData adds the members of these bootstrap attempts whose PVC or ephemeral Pod exists, except those that
 // are recorded as removed (retired).
-func addMembersWithData(c *state.Cluster, o objects, counts generations) {
+func addMembersWithData(c *state.Cluster, o podsAndVolumes, counts bootstrapAttempts) {
 	seen := map[uint64]bool{}
 	add := func(slot int, id uint64, token string, generation int64) {
 		if !seen[id] && counts[state.BaseToken(token)] == generation {
@@ -125,11 +125,11 @@ func addMembersWithData(c *state.Cluster, o objects, counts generations) {
 	}
 }
 
-// newestGenerations returns the newest bootstrap attempt of each cluster that has left PVCs or Pods. Attempts of
+// newestBootstrapAttempts returns the newest bootstrap attempt of each cluster that has left PVCs or Pods. Attempts of
 // different clusters are not compared: a later attempt may be left over from an abandoned recovery, and only an
 // administrator can decide.
-func newestGenerations(o objects) generations {
-	newest := generations{}
+func newestBootstrapAttempts(o podsAndVolumes) bootstrapAttempts {
+	newest := bootstrapAttempts{}
 	see := func(token string, generation int64) {
 		newest[state.BaseToken(token)] = max(newest[state.BaseToken(token)], generation)
 	}
@@ -148,24 +148,24 @@ func newestGenerations(o objects) generations {
 
 // dropOtherClustersObjects leaves out restored or copied objects of another cluster of the same name. Their members are
 // not in this cluster's list. They are reported, and left alone.
-func dropOtherClustersObjects(c *state.Cluster, o objects) objects {
+func dropOtherClustersObjects(c *state.Cluster, o podsAndVolumes) podsAndVolumes {
 	if c.Latch == nil {
 		return o
 	}
-	var own objects
+	var own podsAndVolumes
 	for _, v := range o.volumes {
 		switch {
 		case state.BaseToken(v.Token) == state.BaseToken(c.Latch.Token):
 			own.volumes = append(own.volumes, v)
 		case !v.Retired:
-			addForeign(c, "PersistentVolumeClaim", v.Name, errOtherPVC)
+			addForeignObject(c, "PersistentVolumeClaim", v.Name, errOtherPVC)
 		}
 	}
 	for _, p := range o.pods {
 		if state.BaseToken(p.Token) == state.BaseToken(c.Latch.Token) {
 			own.pods = append(own.pods, p)
 		} else {
-			addForeign(c, "Pod", p.Name, errOtherPod)
+			addForeignObject(c, "Pod", p.Name, errOtherPod)
 		}
 	}
 	return own
@@ -179,27 +179,28 @@ var (
 		"data, back it up before you delete the Pod")
 )
 
-// assignToMembers gives every Pod and volume to the member whose ID and ordinal it records. The others are leftovers.
-func assignToMembers(c *state.Cluster, o objects) {
+// assignPodsAndVolumesToMembers gives every Pod and volume to the member whose ID and ordinal it records. The others
+// are leftovers.
+func assignPodsAndVolumesToMembers(c *state.Cluster, o podsAndVolumes) {
 	for _, v := range o.volumes {
 		if m := c.MemberByID(v.MemberID); m != nil && m.Slot == v.Slot {
 			m.Volume = &v
-		} else if !listedElsewhere(c, v.MemberID) {
+		} else if !isListedAtOtherPeerURL(c, v.MemberID) {
 			c.Leftovers.Volumes = append(c.Leftovers.Volumes, v)
 		}
 	}
 	for _, p := range o.pods {
 		if m := c.MemberByID(p.MemberID); m != nil && m.Slot == p.Slot {
 			m.Pod = &p
-		} else if !listedElsewhere(c, p.MemberID) {
+		} else if !isListedAtOtherPeerURL(c, p.MemberID) {
 			c.Leftovers.Pods = append(c.Leftovers.Pods, p)
 		}
 	}
 }
 
-// listedElsewhere reports whether etcd lists the ID at a peer URL other than the URL that its Pod or PVC implies,
-// because someone changed the URL. Its Pod and volume are not leftovers.
-func listedElsewhere(c *state.Cluster, id uint64) bool {
+// isListedAtOtherPeerURL reports whether etcd lists the ID at a peer URL other than the URL that its Pod or PVC
+// implies, because someone changed the URL. Its Pod and volume are not leftovers.
+func isListedAtOtherPeerURL(c *state.Cluster, id uint64) bool {
 	elsewhere := func(f state.UnmanagedMember) bool { return f.ID == id }
 	return c.MemberByID(id) != nil || slices.ContainsFunc(c.Etcd.Unmanaged, elsewhere)
 }

@@ -15,10 +15,10 @@ import (
 )
 
 // read returns what Kubernetes and etcd would report for the built cluster, and the cluster before the join.
-func read(b *statetest.Builder) (*state.Cluster, objects, answers) {
+func read(b *statetest.Builder) (*state.Cluster, podsAndVolumes, etcdResponses) {
 	c := b.Build()
-	o := objects{pods: c.Leftovers.Pods, volumes: c.Leftovers.Volumes}
-	a := answers{probes: map[types.UID]state.Probe{}, etcd: c.Etcd}
+	o := podsAndVolumes{pods: c.Leftovers.Pods, volumes: c.Leftovers.Volumes}
+	a := etcdResponses{probes: map[types.UID]state.Probe{}, etcd: c.Etcd}
 	for _, m := range c.Members {
 		if m.Pod != nil {
 			o.pods = append(o.pods, *m.Pod)
@@ -90,7 +90,7 @@ func TestJoin(t *testing.T) {
 	const full = " volume pod answer launched"
 	tests := map[string]struct {
 		cluster *statetest.Builder
-		change  func(*objects, *answers)
+		change  func(*podsAndVolumes, *etcdResponses)
 		want    string
 	}{
 		"a new cluster has no members": {cluster: statetest.Fresh(), want: ""},
@@ -103,7 +103,7 @@ func TestJoin(t *testing.T) {
 		},
 		"during bootstrap a foreign member is ignored": {
 			cluster: statetest.Bootstrap(1).Launch(0).Run(0).Serving(),
-			change: func(_ *objects, a *answers) {
+			change: func(_ *podsAndVolumes, a *etcdResponses) {
 				a.list = append(a.list, etcd.Member{ID: 9, PeerURLs: []string{"http://x:2380"}})
 			},
 			want: "0:V" + full,
@@ -129,27 +129,29 @@ func TestJoin(t *testing.T) {
 		},
 		"a member with an unknown peer URL is foreign": {
 			cluster: statetest.Formed(1),
-			change: func(_ *objects, a *answers) {
+			change: func(_ *podsAndVolumes, a *etcdResponses) {
 				a.list = append(a.list, etcd.Member{ID: 9, PeerURLs: []string{"http://x:2380"}})
 			},
 			want: "0:V" + full + ", foreign 9",
 		},
 		"the Pod and volume of a member whose peer URL was changed are not leftovers": {
 			cluster: statetest.Formed(2),
-			change:  func(_ *objects, a *answers) { a.list[1].PeerURLs = []string{"https://10.0.0.9:2380"} },
+			change:  func(_ *podsAndVolumes, a *etcdResponses) { a.list[1].PeerURLs = []string{"https://10.0.0.9:2380"} },
 			want:    fmt.Sprintf("0:V%s, foreign %x", full, statetest.Formed(2).ID(1)),
 		},
 		"nor are they if it was changed to another slot's URL": {
 			cluster: statetest.Formed(1),
-			change: func(_ *objects, a *answers) {
+			change: func(_ *podsAndVolumes, a *etcdResponses) {
 				a.list[0].PeerURLs = []string{statetest.PeerURL(5)}
 			},
 			want: "5:V launched",
 		},
 		"a member with two peer URLs is foreign": {
 			cluster: statetest.Formed(1).With(func(c *state.Cluster) { c.Members[0].Volume, c.Members[0].Pod = nil, nil }),
-			change:  func(_ *objects, a *answers) { a.list[0].PeerURLs = append(a.list[0].PeerURLs, "http://x:2380") },
-			want:    fmt.Sprintf("foreign %x", statetest.Formed(1).ID(0)),
+			change: func(_ *podsAndVolumes, a *etcdResponses) {
+				a.list[0].PeerURLs = append(a.list[0].PeerURLs, "http://x:2380")
+			},
+			want: fmt.Sprintf("foreign %x", statetest.Formed(1).ID(0)),
 		},
 		"without a list, members come from volumes": {
 			cluster: statetest.Formed(3).NoPod(1).NoVolume(2).NoPod(2).Unlisted(), want: "0:-" + full + ", 1:- volume launched",
@@ -163,17 +165,17 @@ func TestJoin(t *testing.T) {
 		},
 		"without a list, a volume of another generation is left over": {
 			cluster: statetest.Formed(1).LeftoverVolume(1, false).Unlisted(),
-			change:  func(o *objects, _ *answers) { o.volumes[0].Generation = 0 },
+			change:  func(o *podsAndVolumes, _ *etcdResponses) { o.volumes[0].Generation = 0 },
 			want:    "0:-" + full + ", leftover volume demo-1-00000000000000f1",
 		},
 		"without a latch, the newest generation counts": {
 			cluster: statetest.Formed(2).LatchLost(),
-			change:  func(o *objects, _ *answers) { o.volumes[1].Generation, o.pods = 2, nil },
+			change:  func(o *podsAndVolumes, _ *etcdResponses) { o.volumes[1].Generation, o.pods = 2, nil },
 			want:    "1:- volume, leftover volume demo-0-" + metadata.VolumeName("", 0, statetest.Formed(2).ID(0))[len("-0-"):],
 		},
 		"without a latch, the generation comes from volumes, not Pods": {
 			cluster: statetest.Formed(1).LatchLost(),
-			change:  func(o *objects, _ *answers) { o.pods[0].Generation = 7 },
+			change:  func(o *podsAndVolumes, _ *etcdResponses) { o.pods[0].Generation = 7 },
 			want:    "0:- volume pod answer",
 		},
 		"the address of a Pod that is not ready may be another member's by now": {
@@ -193,7 +195,7 @@ func TestJoin(t *testing.T) {
 			if test.change != nil {
 				test.change(&o, &a)
 			}
-			joinMembers(c, o, a)
+			assembleMembers(c, o, a)
 			if diff := cmp.Diff(test.want, drawing(c)); diff != "" {
 				t.Errorf("joined (-want +got):\n%s", diff)
 			}
@@ -226,7 +228,7 @@ func TestJoin_MatchesBuilder(t *testing.T) {
 	for name, b := range builders {
 		t.Run(name, func(t *testing.T) {
 			c, o, a := read(b())
-			joinMembers(c, o, a)
+			assembleMembers(c, o, a)
 			c.Assess()
 			want := b().Build()
 			for i, m := range want.Members {

@@ -13,11 +13,11 @@ import (
 // about them, so they are not started, retired or deleted.
 func TestJoin_DataOfAnotherBootstrap(t *testing.T) {
 	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Generation: 2, Token: "mine-2", Formed: true}}
-	joinMembers(c, objects{volumes: []state.Volume{
+	assembleMembers(c, podsAndVolumes{volumes: []state.Volume{
 		{Name: "restored", Generation: 1, Token: "theirs-1", Started: true},
 		{Name: "retired theirs", Generation: 1, Token: "theirs-1", Retired: true},
 		{Name: "of an earlier generation", Generation: 1, Token: "mine-1"},
-	}}, answers{})
+	}}, etcdResponses{})
 	if len(c.Leftovers.Foreign) != 1 || c.Leftovers.Foreign[0].Name != "restored" {
 		t.Errorf("foreign %v, want the restored PVC", c.Leftovers.Foreign)
 	}
@@ -34,12 +34,12 @@ func TestJoin_DataOfAnotherBootstrap(t *testing.T) {
 
 func TestJoin_WithoutLatchEveryBootstrapCounts(t *testing.T) {
 	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}}
-	joinMembers(c, objects{volumes: []state.Volume{
+	assembleMembers(c, podsAndVolumes{volumes: []state.Volume{
 		{Name: "of a recovery that was given up", Generation: 3, Token: "theirs-3", MemberID: 0xa, Started: true},
 		{Name: "of the cluster", Generation: 2, Token: "mine-2", MemberID: 0xb, Started: true},
 		{Name: "of an earlier bootstrap, which failed", Generation: 1, Token: "mine-1", MemberID: 0xc},
 		{Name: "of a recovery's lost cluster", Generation: 1, Token: "former-1", MemberID: 0xd, Retired: true},
-	}}, answers{})
+	}}, etcdResponses{})
 	var names []string
 	for _, m := range c.Members {
 		names = append(names, m.Volume.Name)

@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// AddLinks completes an observation with the peers that each healthy follower is connected to. Observe leaves them
-// out, because they cost a metrics request for each member and only a few steps depend on them.
-func (o *Observer) AddLinks(ctx context.Context, c *state.Cluster) {
+// AddPeerConnections completes an observation with the peers that each healthy follower is connected to. Observe leaves
+// them out, because they cost a metrics request for each member and only a few steps depend on them.
+func (o *Observer) AddPeerConnections(ctx context.Context, c *state.Cluster) {
 	var wg sync.WaitGroup
 	for i := range c.Members {
 		m := &c.Members[i]

@@ -16,38 +16,39 @@ import (
 // so the check does not delay it.
 const suspectAfter = 10 * time.Second
 
-// outage is one period in which a container is not ready.
-type outage struct {
+// unreadyPeriod is one period in which a container is not ready.
+type unreadyPeriod struct {
 	container string
 	since     int64
 }
 
-// hangs are the results of the last liveness checks.
-type hangs map[outage]state.Process
+// livenessResults are the results of the last checks whether unready etcd processes are hung or only busy.
+type livenessResults map[unreadyPeriod]state.Process
 
 // readLiveness distinguishes hung processes from busy ones, among the members that are running but do not respond.
 func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
-	before, kept := o.memoryOf(c).hangs, hangs{}
+	before, kept := o.memoryOf(c).livenessResults, livenessResults{}
 	var wg sync.WaitGroup
 	for i := range c.Members {
 		if m := &c.Members[i]; mayBeHung(c, *m) {
-			wg.Go(func() { m.Process = o.checkProcess(ctx, c.Now, m.Pod) })
+			wg.Go(func() { m.Process = o.probeProcessLiveness(ctx, c.Now, m.Pod) })
 		}
 	}
 	wg.Wait()
 	for i := range c.Members {
 		if m := &c.Members[i]; m.Process != (state.Process{}) {
-			key := outage{m.Pod.ContainerID, m.Pod.NotReadySince.UnixNano()}
-			m.Process.HungSince = keepStartTime(before[key].HungSince, m.Process.HungSince)
-			m.Process.EmptySince = keepStartTime(before[key].EmptySince, m.Process.EmptySince)
+			key := unreadyPeriod{m.Pod.ContainerID, m.Pod.NotReadySince.UnixNano()}
+			m.Process.HungSince = earliestContinuousStart(before[key].HungSince, m.Process.HungSince)
+			m.Process.EmptySince = earliestContinuousStart(before[key].EmptySince, m.Process.EmptySince)
 			kept[key] = m.Process
 		}
 	}
-	o.memoryOf(c).hangs = kept
+	o.memoryOf(c).livenessResults = kept
 }
 
-// keepStartTime returns when a condition became true, given its start times from the last check and from this one.
-func keepStartTime(before, now time.Time) time.Time {
+// earliestContinuousStart returns when a condition became true, given its start times from the last check and from this
+// one.
+func earliestContinuousStart(before, now time.Time) time.Time {
 	if before.IsZero() || now.IsZero() {
 		return now
 	}
@@ -64,7 +65,7 @@ func mayBeHung(c *state.Cluster, m state.Member) bool {
 	return (!known || n.Ready) && !p.NotReadySince.IsZero() && c.Now.Sub(p.NotReadySince) >= suspectAfter
 }
 
-func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod) state.Process {
+func (o *Observer) probeProcessLiveness(ctx context.Context, now time.Time, p *state.Pod) state.Process {
 	address := net.JoinHostPort(p.IP, strconv.Itoa(metadata.MetricsPort))
 	switch l := o.Prober.ReadLiveness(ctx, address, member.LivenessPath); {
 	case l.Hung:

@@ -16,8 +16,8 @@ import (
 // lockoutInterval is the shortest time between two checks of a cluster's authentication.
 const lockoutInterval = 30 * time.Second
 
-// lockout is the result of the last check whether authentication is enabled, and locks out the clients.
-type lockout struct {
+// authLockoutCheck is the result of the last check whether authentication is enabled, and locks out the clients.
+type authLockoutCheck struct {
 	locked, off bool
 	at          time.Time
 	// cluster and index are etcd's cluster ID, and the raft index that it has if nothing was written after the check.
@@ -29,24 +29,25 @@ func (o *Observer) readAuthentication(ctx context.Context, c *state.Cluster) {
 	if o.Authentication != nil {
 		c.Authentication = o.Authentication(c.Object)
 	}
-	o.readLockout(ctx, c)
+	o.checkAuthLockout(ctx, c)
 }
 
-// readLockout finds out whether someone enabled authentication by hand, which locks out the clients of
-// NAME-client-tls. The check is a raft entry, and so is every change to authentication. So an idle cluster is not
-// checked again. The same check shows whether spec.tls.plainClients leaves the keys open.
-func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
+// checkAuthLockout finds out whether someone enabled authentication by hand, which locks out the clients of
+// NAME-client-tls. The check adds a raft entry, and so does every change to authentication. So the check is not
+// repeated while the raft index is unchanged. The check also shows whether the keys are open to clients without TLS
+// (spec.tls.plainClients).
+func (o *Observer) checkAuthLockout(ctx context.Context, c *state.Cluster) {
 	// In the other TLS modes the operator has no more access than the clients, and reports AuthRequired.
 	mode := metadata.TLSMode(c.Object)
 	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
 	if (!issues && !member.OpenToPlainClients(c)) ||
 		permissions.WantsAuthentication(c.Object) || permissions.HasAuthentication(c.Object) {
-		o.memoryOf(c).lockout = lockout{}
+		o.memoryOf(c).authLockoutCheck = authLockoutCheck{}
 		return
 	}
-	last := o.memoryOf(c).lockout
+	last := o.memoryOf(c).authLockoutCheck
 	if last.cluster != c.Etcd.ClusterID {
-		last = lockout{cluster: c.Etcd.ClusterID}
+		last = authLockoutCheck{cluster: c.Etcd.ClusterID}
 	}
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader != nil && leader.Health == state.Healthy && c.Etcd.Serving && leader.Probe.Committed != last.index &&
@@ -57,7 +58,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 		} else {
 			last.locked, last.off, last.index = found.Locked, found.Off, leader.Probe.Committed+found.Entries
 		}
-		o.memoryOf(c).lockout = last
+		o.memoryOf(c).authLockoutCheck = last
 	}
 	c.Etcd.ClientsLockedOut, c.Etcd.AuthenticationOff = last.locked && issues, last.off
 }

@@ -39,7 +39,7 @@ func TestReadLockout_ChecksOnlyAfterWrites(t *testing.T) {
 		if step.managed {
 			c.Object.Spec.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
 		}
-		o.readLockout(t.Context(), c)
+		o.checkAuthLockout(t.Context(), c)
 		if checks != step.wantChecks || c.Etcd.ClientsLockedOut != step.want {
 			t.Errorf("%s: %d checks, locked out %t; want %d, %t", step.what, checks, c.Etcd.ClientsLockedOut, step.wantChecks, step.want)
 		}

@@ -13,9 +13,9 @@ import (
 // member's Pod as its key.
 const CompactionKey = "compaction"
 
-// withPods is the cluster with a member for each Pod. The Pods are not matched with etcd's member list yet, but whether
-// the spec permits a compaction depends on the flags that they run with.
-func withPods(c *state.Cluster, pods []state.Pod) *state.Cluster {
+// clusterWithPodsAsMembers is the cluster with a member for each Pod. The Pods are not matched with etcd's member list
+// yet, but whether the spec permits a compaction depends on the flags that they run with.
+func clusterWithPodsAsMembers(c *state.Cluster, pods []state.Pod) *state.Cluster {
 	view := *c
 	view.Members = make([]state.Member, len(pods))
 	for i := range pods {
@@ -24,9 +24,11 @@ func withPods(c *state.Cluster, pods []state.Pod) *state.Cluster {
 	return &view
 }
 
-// askHistory asks whether a compaction would drop anything, given the member's latest revision. It asks only while the
-// quota is reached and the spec permits a compaction.
-func (a *answers) askHistory(ctx context.Context, c *state.Cluster, client etcd.Client, revision int64) {
+// askIfHistoryCompacted asks whether a compaction would drop anything, given the member's latest revision. It asks only
+// while the quota is reached and the spec permits a compaction.
+func (a *etcdResponses) askIfHistoryCompacted(
+	ctx context.Context, c *state.Cluster, client etcd.Client, revision int64,
+) {
 	full := slices.ContainsFunc(a.etcd.Alarms, func(a state.Alarm) bool { return a.Means().QuotaReached })
 	if !full || !c.MayCompact() {
 		return
@@ -38,8 +40,8 @@ func (a *answers) askHistory(ctx context.Context, c *state.Cluster, client etcd.
 	}
 }
 
-// recallOperations adds the state of the compactions and defragmentations that run in the background.
-func (o *Observer) recallOperations(c *state.Cluster) {
+// addBackgroundOperations adds the state of the compactions and defragmentations that run in the background.
+func (o *Observer) addBackgroundOperations(c *state.Cluster) {
 	c.Etcd.Compaction = describeOperation(o.Operations.Of(clusterKey(c), CompactionKey), c.Now)
 	for i := range c.Members {
 		if m := &c.Members[i]; m.Pod != nil {
@@ -48,24 +50,25 @@ func (o *Observer) recallOperations(c *state.Cluster) {
 	}
 }
 
-// freedSpace is when the unused space of all members together last reached a new peak, and that peak in bytes.
-type freedSpace struct {
+// unusedSpacePeak is when the unused space of all members together last reached a new peak, and that peak in bytes.
+type unusedSpacePeak struct {
 	at   time.Time
 	peak int64
 }
 
-// readFreedSpace adds when a compaction was last seen to free space, while a member is fragmented. A large compaction
-// runs for minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation forever.
-func (o *Observer) readFreedSpace(c *state.Cluster) {
-	last, unused := &o.memoryOf(c).freedSpace, int64(0)
+// trackSpaceFreedByCompaction adds when a compaction was last seen to free space, while a member is fragmented. A large
+// compaction runs for minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation
+// forever.
+func (o *Observer) trackSpaceFreedByCompaction(c *state.Cluster) {
+	last, unused := &o.memoryOf(c).unusedSpacePeak, int64(0)
 	for _, m := range c.Members {
 		unused += m.UnusedBytes()
 	}
 	switch noise := last.peak / 50; {
 	case !slices.ContainsFunc(c.Members, c.Fragmented):
-		*last = freedSpace{}
+		*last = unusedSpacePeak{}
 	case unused > last.peak+noise:
-		*last = freedSpace{at: c.Now, peak: unused}
+		*last = unusedSpacePeak{at: c.Now, peak: unused}
 	}
 	c.Etcd.FreedAt = last.at
 }

@@ -44,8 +44,8 @@ func TestAskHistory_OnlyForCompaction(t *testing.T) {
 	} {
 		c := clusterOf(1)
 		c.Object.Spec.Maintenance = tc.spec
-		a := answers{etcd: state.Etcd{Alarms: tc.alarms}}
-		a.askHistory(t.Context(), c, tc.client, 1000)
+		a := etcdResponses{etcd: state.Etcd{Alarms: tc.alarms}}
+		a.askIfHistoryCompacted(t.Context(), c, tc.client, 1000)
 		if a.etcd.History != tc.want {
 			t.Errorf("%s: %+v, want %+v", name, a.etcd.History, tc.want)
 		}
@@ -58,7 +58,7 @@ func TestRecallOperations(t *testing.T) {
 	ops.Start("default/demo", string(c.Members[1].Pod.UID), nil)
 	ops.Go = func(f func()) { f() }
 	ops.Start("default/demo", CompactionKey, func(context.Context) error { return context.DeadlineExceeded })
-	(&Observer{Operations: ops}).recallOperations(c)
+	(&Observer{Operations: ops}).addBackgroundOperations(c)
 	for i, m := range c.Members {
 		if m.Defragmentation.Running != (i == 1) {
 			t.Errorf("defragmentation of %s runs: %t", m.Name, m.Defragmentation.Running)
@@ -68,7 +68,7 @@ func TestRecallOperations(t *testing.T) {
 		t.Errorf("the compaction is %+v, want %+v", c.Etcd.Compaction, want)
 	}
 	c.Now = c.Now.Add(-time.Second)
-	(&Observer{Operations: ops}).recallOperations(c)
+	(&Observer{Operations: ops}).addBackgroundOperations(c)
 	if want := (state.Operation{Running: true}); c.Etcd.Compaction != want {
 		t.Errorf("a compaction that ended during the observation is %+v, want %+v", c.Etcd.Compaction, want)
 	}
@@ -92,7 +92,7 @@ func TestReadFreedSpace_FollowsACompactionToItsEnd(t *testing.T) {
 	} {
 		c := statetest.Formed(3).Database("1Gi", step.inUse, 1).Build()
 		c.Now = at(minute)
-		if o.readFreedSpace(c); !c.Etcd.FreedAt.Equal(step.want) {
+		if o.trackSpaceFreedByCompaction(c); !c.Etcd.FreedAt.Equal(step.want) {
 			t.Errorf("%s: freed at %s, want %s", step.what, c.Etcd.FreedAt, step.want)
 		}
 	}

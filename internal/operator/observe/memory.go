@@ -14,28 +14,28 @@ import (
 // clusterMemory is all that the observer remembers about one cluster. The reconciles of a cluster never overlap, so it
 // needs no lock.
 type clusterMemory struct {
-	servedCertificates served
-	publishedPairs     published
-	peerReadings       peerReadings
-	sightings          sightings
-	hangs              hangs
-	progress           progress
-	latency            slowness.History
-	lockout            lockout
-	historyMark        revisionMark
-	quotaUsage         quotaTrend
-	freedSpace         freedSpace
-	keySample          keySample
-	oomKills           oomKills
-	source             sourceMemory
-	helmReleases       helmReleases
-	oversizedMetrics   []types.UID // of Pods
-	hashes             hashing.Scheduler
-	shortages          shortages
+	servedCertificates   servedCertificatesByPod
+	publishedPairs       lastPublishedCertificates
+	trafficByPeer        trafficByPeer
+	firstSeenTimes       firstSeenTimes
+	livenessResults      livenessResults
+	progressTracker      progressTracker
+	latency              slowness.History
+	authLockoutCheck     authLockoutCheck
+	historyMark          compactionCheckpoint
+	quotaUsage           quotaTrend
+	unusedSpacePeak      unusedSpacePeak
+	currentKeysEstimate  currentKeysEstimate
+	oomKills             oomKills
+	source               takeoverSourceMemory
+	helmReleases         helmReleases
+	oversizedMetrics     []types.UID // of Pods
+	hashes               hashing.Scheduler
+	nodeShortagesByVoter nodeShortagesByVoter
 
-	leaderChecks, symptoms votersChecks
+	leaderChecks, symptoms raftVotersChecks
 
-	snapshot      snapshot
+	snapshot      snapshotTransfer
 	snapshotSince time.Time
 
 	versionStall state.VersionStall
@@ -58,7 +58,7 @@ func (o *Observer) memoryOf(c *state.Cluster) *clusterMemory {
 // Forget drops the in-memory state of a deleted cluster.
 func (o *Observer) Forget(cluster string) {
 	if mem := o.clusters.Of(cluster); mem != nil {
-		o.forgetSource(cluster, &mem.source)
+		o.forgetTakeoverSource(cluster, &mem.source)
 	}
 	o.clusters.Forget(cluster)
 	o.Credentials.Forget(cluster)

@@ -21,24 +21,24 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// objects are the Pods and PVCs of a cluster as plain data, before joinMembers assigns them to members.
-type objects struct {
+// podsAndVolumes are the Pods and PVCs of a cluster as plain data, before assembleMembers assigns them to members.
+type podsAndVolumes struct {
 	pods    []state.Pod
 	volumes []state.Volume
 	// seedPods are the Pods that fill the volume of a restore, recovery or takeover, by name.
 	seedPods map[string]state.SeedPod
 }
 
-// isRemoved reports whether the Pod is terminating because its member was removed. Its etcd must not be asked for its
-// status, because it would panic (server/etcdserver/api/membership/cluster.go, IsLocalMemberLearner).
-func (o objects) isRemoved(p state.Pod) bool {
+// isPodOfRemovedMember reports whether the Pod is terminating because its member was removed. Its etcd must not be
+// asked for its status, because it would panic (server/etcdserver/api/membership/cluster.go, IsLocalMemberLearner).
+func (o podsAndVolumes) isPodOfRemovedMember(p state.Pod) bool {
 	return p.Terminating && (p.Retiring || slices.ContainsFunc(o.volumes, func(v state.Volume) bool {
 		return v.Name == p.Volume && v.Retired
 	}))
 }
 
-func (o *Observer) readObjects(ctx context.Context, reader client.Reader, c *state.Cluster) (objects, error) {
-	var found objects
+func (o *Observer) readObjects(ctx context.Context, reader client.Reader, c *state.Cluster) (podsAndVolumes, error) {
+	var found podsAndVolumes
 	in := []client.ListOption{
 		client.InNamespace(c.Object.Namespace), client.MatchingLabels{metadata.LabelCluster: c.Object.Name},
 	}
@@ -58,10 +58,10 @@ func (o *Observer) readObjects(ctx context.Context, reader client.Reader, c *sta
 	for i := range pvcs.Items {
 		addVolume(c, &pvcs.Items[i], &found)
 	}
-	if err := errors.Join(readLatch(ctx, reader, c), readPlaceholders(ctx, reader, c)); err != nil {
+	if err := errors.Join(readBootstrapRecord(ctx, reader, c), readPlaceholders(ctx, reader, c)); err != nil {
 		return found, err
 	}
-	if err := readReseeds(ctx, reader, c, in); err != nil {
+	if err := readRecoveryRecords(ctx, reader, c, in); err != nil {
 		return found, err
 	}
 	if err := errors.Join(readServices(ctx, reader, c, in), o.readServiceQuotas(ctx, reader, c)); err != nil {
@@ -76,19 +76,19 @@ func (o *Observer) readObjects(ctx context.Context, reader client.Reader, c *sta
 // shortestReadiness is how long a container needs to become ready and then fail three probes.
 const shortestReadiness = 5 * time.Second
 
-func addPod(c *state.Cluster, pod *corev1.Pod, found *objects) {
+func addPod(c *state.Cluster, pod *corev1.Pod, found *podsAndVolumes) {
 	if copied, is := member.ParseCopy(c.Object.Name, pod); is {
 		c.Leftovers.Copies = append(c.Leftovers.Copies, copied)
 		slices.SortFunc(c.Leftovers.Copies, func(a, b state.CopiedPod) int { return cmp.Compare(a.Name, b.Name) })
-		addForeign(c, "Pod", pod.Name, nil)
+		addForeignObject(c, "Pod", pod.Name, nil)
 		return
 	}
 	p, err := member.ParsePod(c.Object.Name, pod)
 	switch {
 	case err != nil:
-		addForeign(c, "Pod", pod.Name, err)
+		addForeignObject(c, "Pod", pod.Name, err)
 	case p.Owner != "" && p.Owner != c.Object.UID:
-		addForeign(c, "Pod", pod.Name, nil)
+		addForeignObject(c, "Pod", pod.Name, nil)
 	default:
 		if p.Running {
 			p.RunningFor = c.Now.Sub(p.RunningSince)
@@ -99,21 +99,21 @@ func addPod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 	}
 }
 
-func addVolume(c *state.Cluster, pvc *corev1.PersistentVolumeClaim, found *objects) {
+func addVolume(c *state.Cluster, pvc *corev1.PersistentVolumeClaim, found *podsAndVolumes) {
 	v, err := member.ParseVolume(c.Object.Name, pvc)
 	switch {
-	case err != nil && lacksRecords(pvc):
-		addForeign(c, "PersistentVolumeClaim", pvc.Name, errNoRecords)
+	case err != nil && lacksMemberAnnotations(pvc):
+		addForeignObject(c, "PersistentVolumeClaim", pvc.Name, errNoRecords)
 	case err != nil:
-		addForeign(c, "PersistentVolumeClaim", pvc.Name, err)
+		addForeignObject(c, "PersistentVolumeClaim", pvc.Name, err)
 	case v.Owner != "" && v.Owner != c.Object.UID:
-		addForeign(c, "PersistentVolumeClaim", pvc.Name, nil)
+		addForeignObject(c, "PersistentVolumeClaim", pvc.Name, nil)
 	default:
 		found.volumes = append(found.volumes, v)
 	}
 }
 
-func addForeign(c *state.Cluster, kind, name string, problem error) {
+func addForeignObject(c *state.Cluster, kind, name string, problem error) {
 	o := state.ForeignObject{Kind: kind, Name: name}
 	if problem != nil {
 		o.Problem = problem.Error()
@@ -121,7 +121,7 @@ func addForeign(c *state.Cluster, kind, name string, problem error) {
 	c.Leftovers.Foreign = append(c.Leftovers.Foreign, o)
 }
 
-func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+func readBootstrapRecord(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var cm corev1.ConfigMap
 	name := metadata.LatchName(c.Object.Name)
 	switch err := getObject(ctx, reader, c, name, &cm); {
@@ -133,9 +133,9 @@ func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) erro
 	latch, err := records.ParseLatch(&cm)
 	switch {
 	case err != nil:
-		addForeign(c, "ConfigMap", name, err)
+		addForeignObject(c, "ConfigMap", name, err)
 	case latch.Owner != "" && latch.Owner != c.Object.UID, latch.Terminating:
-		addForeign(c, "ConfigMap", name, nil)
+		addForeignObject(c, "ConfigMap", name, nil)
 	default:
 		c.Latch = &latch
 	}
@@ -158,20 +158,20 @@ func readPDB(ctx context.Context, reader client.Reader, c *state.Cluster) error 
 	if pdb.Spec.MinAvailable != nil {
 		b.MinAvailable = pdb.Spec.MinAvailable.IntValue()
 	}
-	b.Observed = PDBObserved(&pdb)
+	b.Observed = IsPDBSettled(&pdb)
 	b.VotersOnly = !equality.Semantic.DeepEqual(pdb.Spec.Selector, network.ProtectedPods(c.Object.Name))
 	c.PDB = b
 	return nil
 }
 
-// PDBObserved reports whether the current PodDisruptionBudget is in effect and no Pod is being evicted.
-func PDBObserved(pdb *policyv1.PodDisruptionBudget) bool {
+// IsPDBSettled reports whether the current PodDisruptionBudget is in effect and no Pod is being evicted.
+func IsPDBSettled(pdb *policyv1.PodDisruptionBudget) bool {
 	return pdb.Status.ObservedGeneration >= pdb.Generation && len(pdb.Status.DisruptedPods) == 0
 }
 
-// findHidden looks up seemingly missing objects by name. An object that lost the label used for listing is not lost
-// data.
-func (o *Observer) findHidden(ctx context.Context, c *state.Cluster) error {
+// findObjectsMissedByList looks up seemingly missing objects by name. An object that lost the label used for listing is
+// not lost data.
+func (o *Observer) findObjectsMissedByList(ctx context.Context, c *state.Cluster) error {
 	for _, m := range c.Members {
 		if !m.Launched || (c.Ephemeral() && m.Pod != nil) || (!c.Ephemeral() && m.Volume != nil) {
 			continue
@@ -189,14 +189,14 @@ func (o *Observer) findHidden(ctx context.Context, c *state.Cluster) error {
 			return fmt.Errorf("check for %s %s: %w", kind, name, err)
 		}
 		if err == nil {
-			addForeign(c, kind, name, hiddenBecause(into, c.Object.Name))
+			addForeignObject(c, kind, name, whyObjectNotListed(into, c.Object.Name))
 		}
 	}
 	return nil
 }
 
-// hiddenBecause says why an existing object was not listed.
-func hiddenBecause(obj client.Object, cluster string) error {
+// whyObjectNotListed says why an existing object was not listed.
+func whyObjectNotListed(obj client.Object, cluster string) error {
 	if obj.GetLabels()[metadata.LabelCluster] != cluster {
 		return errLabelLost
 	}

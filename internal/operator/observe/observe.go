@@ -25,7 +25,7 @@ import (
 type Observer struct {
 	// Etcd provides clients for members.
 	Etcd etcd.Dialer
-	// Prober takes all other readings of members.
+	// Prober reads what an etcd client cannot, such as the members' metrics and served certificates.
 	Prober Prober
 	// Now is the clock.
 	Now func() time.Time
@@ -85,23 +85,23 @@ func (o *Observer) Observe(
 		},
 	}
 	c.ClockSkew = clock.Skew(c.Now, o.APITime)
-	objects, err := o.readKubernetes(ctx, reader, c)
+	found, err := o.readKubernetes(ctx, reader, c)
 	if err != nil {
 		return nil, err
 	}
-	o.readMembers(ctx, c, objects)
+	o.readMembers(ctx, c, found)
 	if err := o.readNodesAndRelatedObjects(ctx, reader, c); err != nil {
 		return nil, err
 	}
 	o.assessHealth(ctx, c)
-	if err := o.readDetails(ctx, reader, c); err != nil {
+	if err := o.readHealthDependentDetails(ctx, reader, c); err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
 // readKubernetes reads the cluster's own objects, including the certificates for connecting to etcd.
-func (o *Observer) readKubernetes(ctx context.Context, reader client.Reader, c *state.Cluster) (objects, error) {
+func (o *Observer) readKubernetes(ctx context.Context, reader client.Reader, c *state.Cluster) (podsAndVolumes, error) {
 	found, err := o.readObjects(ctx, reader, c)
 	if err != nil {
 		return found, err
@@ -109,36 +109,38 @@ func (o *Observer) readKubernetes(ctx context.Context, reader client.Reader, c *
 	if err := o.readTLS(ctx, reader, c, found); err != nil {
 		return found, err
 	}
-	return found, errors.Join(o.readRestore(ctx, c), o.readArchives(ctx, c))
+	return found, errors.Join(o.resolveRestoreSource(ctx, c), o.readArchives(ctx, c))
 }
 
 // readMembers asks etcd, and joins its answers with the Pods and PVCs into c.Members.
-func (o *Observer) readMembers(ctx context.Context, c *state.Cluster, found objects) {
+func (o *Observer) readMembers(ctx context.Context, c *state.Cluster, found podsAndVolumes) {
 	// An etcd that waits for the holder Pod's lock on its database during a takeover accepts connections, and would keep
 	// the observation waiting too.
-	answers := o.askEtcd(ctx, c, slices.DeleteFunc(slices.Clone(found.pods), func(p state.Pod) bool {
-		return found.isRemoved(p) || c.Holder.Blocks(p)
+	responses := o.askEtcd(ctx, c, slices.DeleteFunc(slices.Clone(found.pods), func(p state.Pod) bool {
+		return found.isPodOfRemovedMember(p) || c.Holder.Blocks(p)
 	}))
-	joinMembers(c, found, answers)
-	o.recallOperations(c)
-	o.recallStops(c)
-	o.readServed(ctx, c)
+	assembleMembers(c, found, responses)
+	o.addBackgroundOperations(c)
+	o.addCleanExits(c)
+	o.readServedCertificates(ctx, c)
 }
 
 // readNodesAndRelatedObjects reads the Kubernetes objects that can be looked up only once the members are known: Pods
 // and PVCs that seem to be missing, alias Services, the namespace, nodes, and the supply of volumes.
 func (o *Observer) readNodesAndRelatedObjects(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if err := errors.Join(
-		o.findHidden(ctx, c), o.findUnlabeled(ctx, c), o.findPreviousVolumes(ctx, c), o.readAliases(ctx, reader, c),
+		o.findObjectsMissedByList(ctx, c), o.findUnlabeledPVCs(ctx, c), o.findPreviousVolumes(ctx, c),
+		o.readAliasServices(ctx, reader, c),
 	); err != nil {
 		return err
 	}
-	setTrust(c)
-	// Must follow setTrust: before it the trust counts as missing, and readNamespace would ask the API server every time.
+	setWantedTrustBundle(c)
+	// readNamespace must follow setWantedTrustBundle. Before that call the CA bundle counts as missing, and readNamespace
+	// would ask the API server every time.
 	if err := o.readNamespace(ctx, c); err != nil || !o.Nodes {
 		return err
 	}
-	if err := errors.Join(o.readNodes(ctx, reader, c), o.readSupplies(ctx, reader, c)); err != nil {
+	if err := errors.Join(o.readNodes(ctx, reader, c), o.readVolumeSupplies(ctx, reader, c)); err != nil {
 		return err
 	}
 	o.readStorageClasses(ctx, c)
@@ -148,29 +150,29 @@ func (o *Observer) readNodesAndRelatedObjects(ctx context.Context, reader client
 // assessHealth compares the observation with earlier ones, and sets the members' health and the leader.
 func (o *Observer) assessHealth(ctx context.Context, c *state.Cluster) {
 	mem := o.memoryOf(c)
-	mem.sightings = mem.sightings.recordFirstSeen(c)
-	mem.oomKills = mem.oomKills.recordKills(c)
+	mem.firstSeenTimes = mem.firstSeenTimes.recordFirstSeen(c)
+	mem.oomKills = mem.oomKills.recordOOMKills(c)
 	o.forecastQuotaExhaustion(c)
-	o.readFreedSpace(c)
+	o.trackSpaceFreedByCompaction(c)
 	o.readLiveness(ctx, c)
-	o.readDetaches(ctx, c)
+	o.findPodsAwaitingVolumeDetach(ctx, c)
 	o.readEvictions(ctx, c)
 	c.Assess()
-	o.detectStaleVoters(ctx, c) // needs the leader, and assesses again if it finds stale voters
+	o.detectOutdatedRaftVoterLists(ctx, c) // needs the leader, and assesses again if it finds stale voters
 }
 
-// readDetails takes the readings that depend on the members' health.
-func (o *Observer) readDetails(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	o.recallHashes(ctx, c)
-	o.readPeers(ctx, c)
-	o.readSlowness(ctx, c) // after the hashes, because no member counts as slow while one hashes
-	o.readVersionStall(c)
+// readHealthDependentDetails takes the readings that depend on the members' health.
+func (o *Observer) readHealthDependentDetails(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	o.addDataHashResults(ctx, c)
+	o.readLeaderViewOfPeers(ctx, c)
+	o.detectSlowMembers(ctx, c) // after the hashes, because no member counts as slow while one hashes
+	o.trackUndecidedClusterVersion(c)
 	o.diagnoseHelperPods(ctx, c)
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)
-	o.readIssuance(ctx, c)
-	if err := o.readSource(ctx, c); err != nil || !o.Nodes {
+	o.explainUnissuedCertificates(ctx, c)
+	if err := o.readTakeoverSource(ctx, c); err != nil || !o.Nodes {
 		return err
 	}
-	return o.readPlacement(ctx, reader, c)
+	return o.readSchedulingOptions(ctx, reader, c)
 }

@@ -19,11 +19,11 @@ type oomKills struct {
 	last map[string]state.OOMKill
 }
 
-// recordKills sets Member.OOMKill, and returns what to remember.
-func (k oomKills) recordKills(c *state.Cluster) oomKills {
+// recordOOMKills sets Member.OOMKill, and returns what to remember.
+func (k oomKills) recordOOMKills(c *state.Cluster) oomKills {
 	next := oomKills{began: k.began}
 	if k.began.IsZero() {
-		next.began, k.last = c.Now, reportedKills(c)
+		next.began, k.last = c.Now, oomKillsInStatus(c)
 	}
 	for i := range c.Members {
 		m := &c.Members[i]
@@ -39,20 +39,20 @@ func (k oomKills) recordKills(c *state.Cluster) oomKills {
 			next.last = map[string]state.OOMKill{}
 		}
 		next.last[m.Name] = kill
-		if m.Pod == nil || sameMemory(kill.Memory, m.Pod.Memory) {
+		if m.Pod == nil || sameMemorySettings(kill.Memory, m.Pod.Memory) {
 			m.OOMKill = &kill
 		}
 	}
 	return next
 }
 
-// sameMemory compares the limits or, if there are none, the requests, which decide what the node kills first.
-func sameMemory(a, b reasons.Memory) bool {
+// sameMemorySettings compares the limits or, if there are none, the requests, which decide what the node kills first.
+func sameMemorySettings(a, b reasons.Memory) bool {
 	return a.Limit == b.Limit && (a.Limit > 0 || a.Request == b.Request)
 }
 
-// reportedKills are the kills in the status that still apply, so that restarting the operator withdraws no warning.
-func reportedKills(c *state.Cluster) map[string]state.OOMKill {
+// oomKillsInStatus are the kills in the status that still apply, so that restarting the operator withdraws no warning.
+func oomKillsInStatus(c *state.Cluster) map[string]state.OOMKill {
 	kills := map[string]state.OOMKill{}
 	for _, kill := range c.Remembered().OOMKills {
 		for _, m := range c.Members {

@@ -31,12 +31,13 @@ const (
 	idleBytes = 16 << 10
 )
 
-// readPeers asks the leader for its active peers when a listed member does not answer, so that a running member that
-// the operator cannot reach is not considered dead. It must run after Assess, and calls Assess again.
-func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
-	suspects := listSilentMembers(c)
+// readLeaderViewOfPeers asks the leader for its active peers when a listed member does not answer, so that a running
+// member that the operator cannot reach is not considered dead. It must run after Cluster.Assess has set the members'
+// health, and calls Assess again.
+func (o *Observer) readLeaderViewOfPeers(ctx context.Context, c *state.Cluster) {
+	suspects := listUnresponsiveMembers(c)
 	if !c.Formed() || !c.Etcd.Listed || c.Etcd.Leader == 0 || len(suspects) == 0 {
-		o.memoryOf(c).peerReadings = nil
+		o.memoryOf(c).trafficByPeer = nil
 		return
 	}
 	leader := c.MemberByID(c.Etcd.Leader)
@@ -50,16 +51,16 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 		c.Etcd.PeersErr = etcd.Reason(err)
 		return
 	}
-	taken := reading{PeerReading: r, begun: begun, ended: o.Now(), window: computeSilenceWindow(c)}
-	verdicts, kept := judgeSilence(o.memoryOf(c).peerReadings, suspects, taken)
-	o.memoryOf(c).peerReadings = kept
-	o.followSnapshot(c, r)
+	taken := leaderMetricsReading{PeerReading: r, begun: begun, ended: o.Now(), window: peerSilenceThreshold(c)}
+	verdicts, kept := classifyPeerActivity(o.memoryOf(c).trafficByPeer, suspects, taken)
+	o.memoryOf(c).trafficByPeer = kept
+	o.trackSnapshotTransfer(c, r)
 	for id, v := range verdicts {
 		m := c.MemberByID(id)
-		if shuttingDown(*m) {
+		if isShuttingDownForRemoval(*m) {
 			v.again, m.ShutDown = shutdownPoll, !r.Active[id]
 			if m.ShutDown {
-				v = verdict{peer: state.PeerInactive}
+				v = peerActivity{peer: state.PeerInactive}
 			}
 		}
 		m.Peer, m.PeerStuck = v.peer, v.stuck
@@ -70,20 +71,20 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	c.Assess()
 }
 
-// snapshot identifies one attempt of a leader to send its data to a learner.
-type snapshot struct {
+// snapshotTransfer identifies one attempt of a leader to send its data to a learner.
+type snapshotTransfer struct {
 	leadership etcd.Leadership
 	to         uint64
 	number     int
 }
 
-// followSnapshot records when the leader was first seen sending its current snapshot to the learner.
-func (o *Observer) followSnapshot(c *state.Cluster, r etcd.PeerReading) {
+// trackSnapshotTransfer records when the leader was first seen sending its current snapshot to the learner.
+func (o *Observer) trackSnapshotTransfer(c *state.Cluster, r etcd.PeerReading) {
 	l, mem := c.Learner(), o.memoryOf(c)
 	if l == nil || r.Snapshots[l.ID] == 0 {
 		return
 	}
-	if now := (snapshot{r.Leadership, l.ID, r.Snapshots[l.ID]}); now != mem.snapshot {
+	if now := (snapshotTransfer{r.Leadership, l.ID, r.Snapshots[l.ID]}); now != mem.snapshot {
 		mem.snapshot, mem.snapshotSince = now, c.Now
 	}
 	l.SnapshotSince = mem.snapshotSince
@@ -92,27 +93,28 @@ func (o *Observer) followSnapshot(c *state.Cluster, r etcd.PeerReading) {
 // shutdownPoll is how often the leader is asked about a member that is shutting down.
 const shutdownPoll = 200 * time.Millisecond
 
-// shuttingDown reports whether a member that is stopped for its removal has closed its client port. That shows that its
-// machine is not hung. etcd leaves raft only after its last request has ended (server/embed/etcd.go, Close).
-func shuttingDown(m state.Member) bool {
+// isShuttingDownForRemoval reports whether a member that is stopped for its removal has closed its client port. That
+// shows that its machine is not hung. etcd leaves raft only after its last request has ended (server/embed/etcd.go,
+// Close).
+func isShuttingDownForRemoval(m state.Member) bool {
 	return m.Retiring() && m.Pod != nil && m.Pod.Terminating && m.Probe.Refused
 }
 
-// listSilentMembers returns the listed members that do not answer, except those that are known to be stopped or have
-// just joined.
-func listSilentMembers(c *state.Cluster) []uint64 {
+// listUnresponsiveMembers returns the listed members that do not answer, except those that are known to be stopped or
+// have just joined.
+func listUnresponsiveMembers(c *state.Cluster) []uint64 {
 	var ids []uint64
 	for _, m := range c.Members {
-		if m.Listed && !m.Probe.Answered && !isKnownStopped(c, m) && !justJoined(m) {
+		if m.Listed && !m.Probe.Answered && !isKnownStopped(c, m) && !isJustStartedLearner(m) {
 			ids = append(ids, m.ID)
 		}
 	}
 	return ids
 }
 
-// justJoined reports whether the member is a learner that has only just started. Nothing depends on whether the leader
-// hears it, and it is checked many times a second.
-func justJoined(m state.Member) bool {
+// isJustStartedLearner reports whether the member is a learner that has only just started. Nothing depends on whether
+// the leader hears it, and it is checked many times a second.
+func isJustStartedLearner(m state.Member) bool {
 	return m.Learner && m.Pod != nil && m.Pod.Running && stillStarting(m)
 }
 
@@ -134,9 +136,9 @@ func isKnownStopped(c *state.Cluster, m state.Member) bool {
 	return neverPlaced || c.Nodes[node].Ready
 }
 
-// computeSilenceWindow returns a time that covers several heartbeats, at the longest interval in the spec or in any
-// Pod's flags.
-func computeSilenceWindow(c *state.Cluster) time.Duration {
+// peerSilenceThreshold returns how long the leader must hear nothing from a peer before the peer counts as silent. The
+// time covers several heartbeats, at the longest interval in the spec or in any Pod's flags.
+func peerSilenceThreshold(c *state.Cluster) time.Duration {
 	heartbeat := member.HeartbeatInterval(c.Object)
 	for _, p := range c.Pods() {
 		heartbeat = max(heartbeat, member.GivenHeartbeat(p.Args))
@@ -144,8 +146,8 @@ func computeSilenceWindow(c *state.Cluster) time.Duration {
 	return max(silenceWindow, 3*heartbeat)
 }
 
-// reading is one reading of the leader's metrics, and when it was taken.
-type reading struct {
+// leaderMetricsReading is one reading of the leader's metrics, and when it was taken.
+type leaderMetricsReading struct {
 	etcd.PeerReading
 	begun, ended time.Time
 	window       time.Duration
@@ -161,7 +163,7 @@ type peerTraffic struct {
 	sent, failures float64
 }
 
-func (r reading) trafficWith(id uint64) peerTraffic {
+func (r leaderMetricsReading) trafficWith(id uint64) peerTraffic {
 	// After one failed request, etcd reports a peer with working streams as inactive until another request succeeds
 	// (rafthttp/peer_status.go). That never happens while a snapshot hangs.
 	connected := r.Active[id] || r.Snapshots[id] > 0
@@ -177,8 +179,8 @@ func (h peerTraffic) isSameConnection(now peerTraffic) bool {
 	return h.leadership == now.leadership && h.connected == now.connected && h.received <= now.received
 }
 
-// estimateBlockTime returns how much longer, at most, the leader can block on its connections to a silent peer.
-func (h peerTraffic) estimateBlockTime(now peerTraffic, silence time.Duration) time.Duration {
+// estimateLeaderBlockTime returns how much longer, at most, the leader can block on its connections to a silent peer.
+func (h peerTraffic) estimateLeaderBlockTime(now peerTraffic, silence time.Duration) time.Duration {
 	gaveUp := now.failures-h.failures >= connectionsPerPeer
 	idle := silence >= idleTime && now.sent-h.sent < idleBytes
 	if gaveUp || idle {
@@ -187,24 +189,27 @@ func (h peerTraffic) estimateBlockTime(now peerTraffic, silence time.Duration) t
 	return max(stuckTime-silence, 0)
 }
 
-// peerReadings is how much the leader had received, by the IDs of peers that do not answer. It is remembered, so that
+// trafficByPeer is how much the leader had received, by the IDs of peers that do not answer. It is remembered, so that
 // no observation has to wait to prove a silence: each compares its reading with an earlier reading.
-type peerReadings map[uint64]peerTraffic
+type trafficByPeer map[uint64]peerTraffic
 
-// verdict is whether the leader hears from a peer that does not answer the operator.
-type verdict struct {
+// peerActivity is whether the leader hears from a peer that does not answer the operator.
+type peerActivity struct {
 	peer state.Peer
 	// again is the time until another reading could change the verdict; zero if there is no need for one.
 	again time.Duration
 	stuck time.Duration
 }
 
-// judgeSilence decides which peers the leader hears from. A connection that the leader reports as lost counts as lost.
-// If that report is wrong, the traffic keeps the peer stuck, so it is not removed. If the leader reports a connection,
-// the peer is silent only if nothing has arrived from it during the window up to this reading, within one leadership
-// (peers respond only to a leader). A peer that is not proven to be silent counts as active.
-func judgeSilence(last peerReadings, suspects []uint64, now reading) (verdicts map[uint64]verdict, kept peerReadings) {
-	verdicts, kept = map[uint64]verdict{}, peerReadings{}
+// classifyPeerActivity decides which peers the leader hears from. A connection that the leader reports as lost counts
+// as lost. If that report is wrong, the traffic still marks the peer as one whose removal could block the leader
+// (stuck), so the peer is not removed. If the leader reports a connection, the peer is silent only if nothing has
+// arrived from it during the window up to this reading, within one leadership (peers respond only to a leader). A peer
+// that is not proven to be silent counts as active.
+func classifyPeerActivity(
+	last trafficByPeer, suspects []uint64, now leaderMetricsReading,
+) (verdicts map[uint64]peerActivity, kept trafficByPeer) {
+	verdicts, kept = map[uint64]peerActivity{}, trafficByPeer{}
 	for _, id := range suspects {
 		latest := now.trafficWith(id)
 		before, known := last[id]
@@ -216,11 +221,11 @@ func judgeSilence(last peerReadings, suspects []uint64, now reading) (verdicts m
 		silence := max(now.begun.Sub(before.since), 0)
 		switch {
 		case latest.connected && spoke:
-			verdicts[id] = verdict{peer: state.PeerActive}
+			verdicts[id] = peerActivity{peer: state.PeerActive}
 		case latest.connected && silence < now.window:
-			verdicts[id] = verdict{peer: state.PeerActive, again: now.window - silence}
+			verdicts[id] = peerActivity{peer: state.PeerActive, again: now.window - silence}
 		default:
-			v := verdict{peer: state.PeerInactive, stuck: before.estimateBlockTime(latest, silence)}
+			v := peerActivity{peer: state.PeerInactive, stuck: before.estimateLeaderBlockTime(latest, silence)}
 			if v.stuck > 0 {
 				v.again = stuckPoll
 			}

@@ -127,7 +127,7 @@ func TestReadPeers_SilenceNeedsTwoReadings(t *testing.T) {
 					b.Unreachable(1)
 				}
 				c := b.Build()
-				o.readPeers(t.Context(), c)
+				o.readLeaderViewOfPeers(t.Context(), c)
 				if m := c.Members[1]; m.Peer != l.want || m.PeerStuck != l.stuck || c.Etcd.ListenAgain != l.again {
 					t.Errorf("observation %d: peer %d, stuck for %v, again after %v; want %d, %v, %v", i, m.Peer, m.PeerStuck,
 						c.Etcd.ListenAgain, l.want, l.stuck, l.again)
@@ -186,7 +186,7 @@ func TestSilent_SkipsMembersKnownToBeDown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := statetest.Formed(3)
 			tt.change(b)
-			if got := len(listSilentMembers(b.Build())) > 0; got != tt.want {
+			if got := len(listUnresponsiveMembers(b.Build())) > 0; got != tt.want {
 				t.Errorf("asked: %t, want %t", got, tt.want)
 			}
 		})
@@ -195,19 +195,19 @@ func TestSilent_SkipsMembersKnownToBeDown(t *testing.T) {
 
 func TestWindow_SpansSeveralHeartbeats(t *testing.T) {
 	c := statetest.Formed(3).Build()
-	if got := computeSilenceWindow(c); got != time.Second {
+	if got := peerSilenceThreshold(c); got != time.Second {
 		t.Errorf("%v with etcd's own heartbeat of 100ms, want 1s", got)
 	}
 	slow := statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd = &v1alpha1.EtcdOptions{HeartbeatInterval: &metav1.Duration{Duration: 2 * time.Second}}
 	}).Build()
-	if got := computeSilenceWindow(slow); got != 6*time.Second {
+	if got := peerSilenceThreshold(slow); got != 6*time.Second {
 		t.Errorf("%v with a heartbeat of 2s, want 6s", got)
 	}
 	lowered := statetest.Formed(3).Member(1, func(m *state.Member) {
 		m.Pod.Args = append(m.Pod.Args, "--heartbeat-interval=10000")
 	}).Build()
-	if got := computeSilenceWindow(lowered); got != 30*time.Second {
+	if got := peerSilenceThreshold(lowered); got != 30*time.Second {
 		t.Errorf("%v with a heartbeat of 10s that a member was started with, want 30s", got)
 	}
 }
@@ -224,7 +224,7 @@ func TestReadPeers_ShutDownNeedsTwoWitnesses(t *testing.T) {
 		o := &Observer{Now: time.Now, Prober: observetest.Prober{Peers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
 			return etcd.PeerReading{Active: map[uint64]bool{m.ID: row.active}}, nil
 		}}}
-		if o.readPeers(t.Context(), c); m.ShutDown != row.shutDown || (m.PeerStuck > 0) != row.stuck {
+		if o.readLeaderViewOfPeers(t.Context(), c); m.ShutDown != row.shutDown || (m.PeerStuck > 0) != row.stuck {
 			t.Errorf("%s: shut down: %t, stuck for %s", name, m.ShutDown, m.PeerStuck)
 		}
 	}
@@ -239,7 +239,7 @@ func TestFollowSnapshot_TimesOneAttempt(t *testing.T) {
 	}{{0, 1, -1}, {1, 1, 1}, {1, 1, 1}, {2, 1, 3}, {2, 2, 4}, {0, 2, -1}} {
 		c := statetest.Formed(2).Replicas(3).Learner(2).Build()
 		c.Now = statetest.Now.Add(time.Duration(i) * time.Second)
-		o.followSnapshot(c, etcd.PeerReading{
+		o.trackSnapshotTransfer(c, etcd.PeerReading{
 			Leadership: etcd.Leadership{Changes: row.term}, Snapshots: map[uint64]int{c.Learner().ID: row.number},
 		})
 		var want time.Time

@@ -45,13 +45,13 @@ func (*networkProber) Handshake(ctx context.Context, address string, certificate
 
 func (*networkProber) ReadPeers(ctx context.Context, address string, member uint64) (etcd.PeerReading, error) {
 	reading, err := etcd.ReadPeers(ctx, address, member)
-	logOversized(ctx, address, err)
+	logOversizedMetrics(ctx, address, err)
 	return reading, err
 }
 
 func (*networkProber) ReadLinks(ctx context.Context, address string, member uint64) (map[uint64]bool, error) {
 	links, err := etcd.ReadLinks(ctx, address, member)
-	logOversized(ctx, address, err)
+	logOversizedMetrics(ctx, address, err)
 	return links, err
 }
 
@@ -69,8 +69,8 @@ func (*networkProber) Time(
 	return timeCall(ctx, limit, call)
 }
 
-// logOversized explains why a member's metrics count as unknown. Other causes show in the member's health.
-func logOversized(ctx context.Context, address string, err error) {
+// logOversizedMetrics explains why a member's metrics count as unknown. Other causes show in the member's health.
+func logOversizedMetrics(ctx context.Context, address string, err error) {
 	if errors.Is(err, metrics.ErrTooLarge) {
 		log.FromContext(ctx).Info("Ignoring a member's metrics", "address", address, "cause", err.Error())
 	}

@@ -15,11 +15,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// progress is what the operator remembers of a cluster since it was last Ready.
-type progress struct {
+// progressTracker remembers how far a cluster has come since it was last Ready, so that the status can report a cluster
+// that is stuck.
+type progressTracker struct {
 	// at is when the cluster last made progress.
 	at time.Time
-	// reached are the cluster's milestones so far.
+	// reached has the signs of progress seen so far, such as a scheduled Pod; see state.Cluster.Milestones.
 	reached map[string]bool
 	// background are the reasons that status.waits listed while the cluster was Ready. They do not explain why it is no
 	// longer Ready.
@@ -29,15 +30,15 @@ type progress struct {
 	processes  string
 	readySince time.Time
 	// waitBegan and waitEnded track the first time that the operator waits for a member until a deadline; see
-	// excuseFirstWait.
+	// pauseTimeoutDuringFirstWait.
 	waitBegan, waitEnded bool
 }
 
 // stableReadyTime is how long a cluster must be Ready before a relapse counts as a new problem.
 const stableReadyTime = time.Minute
 
-// mayRelapse reports whether the cluster has only just become Ready, without any change that would explain it.
-func (p progress) mayRelapse(c *state.Cluster) bool {
+// isOnlyBrieflyReady reports whether the cluster has only just become Ready, without any change that would explain it.
+func (p progressTracker) isOnlyBrieflyReady(c *state.Cluster) bool {
 	return p.processes == processFingerprint(c) && (p.readySince.IsZero() || c.Now.Sub(p.readySince) < stableReadyTime)
 }
 
@@ -51,12 +52,12 @@ func processFingerprint(c *state.Cluster) string {
 
 // resetIfStable forgets the progress of a cluster that is Ready, unless it has only just become Ready and may fail
 // again.
-func (p progress) resetIfStable(c *state.Cluster, resting bool) progress {
-	if !resting && p.processes != "" && p.mayRelapse(c) {
+func (p progressTracker) resetIfStable(c *state.Cluster, resting bool) progressTracker {
+	if !resting && p.processes != "" && p.isOnlyBrieflyReady(c) {
 		p.readySince = cmp.Or(p.readySince, c.Now)
 		return p
 	}
-	ready := progress{at: c.Now}
+	ready := progressTracker{at: c.Now}
 	for _, cause := range c.Remembered().StallCauses {
 		ready.background = append(ready.background, cause.Reason)
 	}
@@ -65,7 +66,7 @@ func (p progress) resetIfStable(c *state.Cluster, resting bool) progress {
 
 // addObservation updates the progress. The timeout does not run while the status names a known cause and asks for
 // action, so that the fix has the full time to take effect.
-func (p progress) addObservation(c *state.Cluster) progress {
+func (p progressTracker) addObservation(c *state.Cluster) progressTracker {
 	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // maybe not Ready
 	if resting || c.LastReport().Ready {
 		return p.resetIfStable(c, resting)
@@ -84,7 +85,7 @@ func (p progress) addObservation(c *state.Cluster) progress {
 			p.reached[milestone], p.at = true, c.Now
 		}
 	}
-	p = p.excuseFirstWait(c)
+	p = p.pauseTimeoutDuringFirstWait(c)
 	explains := func(cause state.StallCause) bool { return cause.Due && !slices.Contains(p.background, cause.Reason) }
 	switch last := c.Remembered(); {
 	case first && !last.NoProgressSince.IsZero():
@@ -95,9 +96,10 @@ func (p progress) addObservation(c *state.Cluster) progress {
 	return p
 }
 
-// excuseFirstWait stops the timeout while the operator waits for a member until a deadline, so that whatever ends the
-// wait early has the full time to take effect. Later waits do not count, or a flapping node would never be reported.
-func (p progress) excuseFirstWait(c *state.Cluster) progress {
+// pauseTimeoutDuringFirstWait stops the timeout while the operator waits for a member until a deadline, so that
+// whatever ends the wait early has the full time to take effect. Later waits do not count, or a flapping node would
+// never be reported.
+func (p progressTracker) pauseTimeoutDuringFirstWait(c *state.Cluster) progressTracker {
 	switch {
 	case p.waitEnded:
 	case c.Remembered().AwaitedWithDeadline:
@@ -111,8 +113,8 @@ func (p progress) excuseFirstWait(c *state.Cluster) progress {
 // readProgress fills in when the cluster last made progress. Once that is long ago, it adds the last warning event of
 // each Pod that is not ready: some causes, such as a failed mount, appear nowhere else.
 func (o *Observer) readProgress(ctx context.Context, c *state.Cluster) {
-	p := o.memoryOf(c).progress.addObservation(c)
-	o.memoryOf(c).progress = p
+	p := o.memoryOf(c).progressTracker.addObservation(c)
+	o.memoryOf(c).progressTracker = p
 	c.Progressed = p.at
 	if !p.readySince.IsZero() && c.AllVotersHealthy() {
 		c.Progressed = c.Now

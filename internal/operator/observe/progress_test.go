@@ -13,7 +13,7 @@ import (
 
 // lastProgress observes the clusters one minute apart, and returns the minute of the last progress.
 func lastProgress(history ...*statetest.Builder) int {
-	var p progress
+	var p progressTracker
 	began := history[0].Build().Now
 	for minute, b := range history {
 		c := b.Build()

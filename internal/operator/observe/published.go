@@ -10,11 +10,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// published are the certificates that were last seen in their Secrets. If all Secrets are deleted at once, the CA's key
-// is lost together with the certificates that it signed. Members keep running with their copies, but a member that
-// stops could not start again. So the operator publishes the certificates that it remembers, until a new CA has taken
-// over.
-type published map[state.CertificateName]pki.Pair
+// lastPublishedCertificates are the certificates that were last seen in their Secrets. If all Secrets are deleted at
+// once, the CA's key is lost together with the certificates that it signed. Members keep running with their copies, but
+// a member that stops could not start again. So the operator publishes the certificates that it remembers, until a new
+// CA has taken over.
+type lastPublishedCertificates map[state.CertificateName]pki.Pair
 
 // rememberCertificates keeps a copy of each valid certificate in memory. If a certificate's Secret is lost, it finds
 // out whether the copy is still good.
@@ -26,7 +26,7 @@ func (o *Observer) rememberCertificates(c *state.Cluster, secrets secretsByName)
 		cert := c.TLS.Certificates[name]
 		if s := secrets.getOwned(c, cert.Secret); cert.Accepted() && s != nil {
 			pair := pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]}
-			o.memoryOf(c).publishedPairs = copyWith(o.memoryOf(c).publishedPairs, name, pair)
+			o.memoryOf(c).publishedPairs = copyMapWithEntry(o.memoryOf(c).publishedPairs, name, pair)
 			continue
 		}
 		last, known := o.LastPublished(c, name)
@@ -48,8 +48,8 @@ func (o *Observer) LastPublished(c *state.Cluster, name state.CertificateName) (
 	return pair, known
 }
 
-// copyWith returns a copy of the map with the entry set. Other goroutines may be reading the original.
-func copyWith[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
+// copyMapWithEntry returns a copy of the map with the entry set. Other goroutines may be reading the original.
+func copyMapWithEntry[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
 	more := maps.Clone(m)
 	if more == nil {
 		more = M{}

@@ -40,28 +40,28 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 				return err
 			}
 		}
-		if err := findMemberHosts(ctx, reader, pv, nodes, m); err != nil {
+		if err := findNodesForMemberVolume(ctx, reader, pv, nodes, m); err != nil {
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
-		m.Volume.PV.Path = pathOf(pv)
+		m.Volume.PV.Path = localVolumePath(pv)
 		m.Volume.PV.Excluded = nodes.Excluded(c.Object, m.Volume.PV.Hosts)
 	}
 	return nil
 }
 
-// findMemberHosts finds the nodes that can attach a member's volume.
+// findNodesForMemberVolume finds the nodes that can attach a member's volume.
 // Invariant: the cached list alone never decides that the member's own node can no longer attach the volume.
-func findMemberHosts(
+func findNodesForMemberVolume(
 	ctx context.Context, reader client.Reader, pv *corev1.PersistentVolume, nodes scheduling.Nodes, m *state.Member,
 ) error {
-	if err := findHosts(pv, nodes, m.Volume.PV); err != nil || !m.Volume.PV.NoNode() || m.NodeName() == "" {
+	if err := findNodesForVolume(pv, nodes, m.Volume.PV); err != nil || !m.Volume.PV.NoNode() || m.NodeName() == "" {
 		return err
 	}
 	var own corev1.Node
 	if err := reader.Get(ctx, client.ObjectKey{Name: m.NodeName()}, &own); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	return findHosts(pv, scheduling.Nodes{{Node: &own}}, m.Volume.PV)
+	return findNodesForVolume(pv, scheduling.Nodes{{Node: &own}}, m.Volume.PV)
 }
 
 // specAllowsNode reports whether the spec is known to admit the member's node.
@@ -96,7 +96,7 @@ func (o *Observer) readPV(
 		return nil, err
 	}
 	v.PV = &state.PV{Gone: pv == nil, Terminating: pv != nil && pv.DeletionTimestamp != nil}
-	v.PV.Zonal = pv != nil && isZonal(pv, v.Node)
+	v.PV.Zonal = pv != nil && isVolumeZonal(pv, v.Node)
 	return pv, nil
 }
 
@@ -115,9 +115,9 @@ func boundPV(ctx context.Context, reader client.Reader, v *state.Volume) (*corev
 	return &pv, nil
 }
 
-// isZonal reports whether the volume's affinity names no single host. A storage driver may name a host with a label of
-// its own, whose value is the name of the volume's last node.
-func isZonal(pv *corev1.PersistentVolume, node string) bool {
+// isVolumeZonal reports whether the volume's affinity names no single host. A storage driver may name a host with a
+// label of its own, whose value is the name of the volume's last node.
+func isVolumeZonal(pv *corev1.PersistentVolume, node string) bool {
 	if pv.Spec.NodeAffinity == nil || pv.Spec.NodeAffinity.Required == nil {
 		return true
 	}
@@ -128,8 +128,8 @@ func isZonal(pv *corev1.PersistentVolume, node string) bool {
 	})
 }
 
-// findHosts finds the nodes that can attach the volume.
-func findHosts(pv *corev1.PersistentVolume, nodes scheduling.Nodes, into *state.PV) (err error) {
+// findNodesForVolume finds the nodes that can attach the volume.
+func findNodesForVolume(pv *corev1.PersistentVolume, nodes scheduling.Nodes, into *state.PV) (err error) {
 	into.Searched = true
 	into.Hosts, err = nodes.Attaching(scheduling.VolumeAffinity(pv))
 	return err

@@ -201,7 +201,7 @@ func TestReadPeers_AsksLeaderAboutUnreachableMember(t *testing.T) {
 				return etcd.PeerReading{Active: test.active}, test.err
 			}}}
 			c := test.cluster.Build()
-			o.readPeers(t.Context(), c)
+			o.readLeaderViewOfPeers(t.Context(), c)
 			if want := map[bool]string{true: "10.0.0.0:2381"}[test.asked]; asked != want {
 				t.Errorf("asked at %q, want %q", asked, want)
 			}

@@ -13,40 +13,40 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readReplacementRoom finds out whether a new member could be scheduled, while a voter lacks its node. It cannot see
-// other applications' Pods, so it may find room where there is none.
-func (o *Observer) readReplacementRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if c.Etcd.Listed && slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lacksNode(c, m) }) {
-		if err := o.findRoom(ctx, reader, c); err != nil {
+// checkReplacementSchedulable finds out whether a new member could be scheduled, while a voter is down and its node is
+// gone or not ready. It cannot see other applications' Pods, so it may find room where there is none.
+func (o *Observer) checkReplacementSchedulable(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	if c.Etcd.Listed && slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return isDownWithItsNode(c, m) }) {
+		if err := o.checkNewMemberSchedulable(ctx, reader, c); err != nil {
 			return err
 		}
 	}
 	mem := o.memoryOf(c)
-	mem.shortages = mem.shortages.record(c)
+	mem.nodeShortagesByVoter = mem.nodeShortagesByVoter.record(c)
 	return nil
 }
 
-func lacksNode(c *state.Cluster, m state.Member) bool {
+func isDownWithItsNode(c *state.Cluster, m state.Member) bool {
 	return m.Health == state.Unhealthy && m.NodeName() != "" && !c.Nodes[m.NodeName()].Ready
 }
 
-// findRoom finds out whether a node could run a new member, and sets c.NoRoom if not. It tries the last spec known to
-// work first and then the current spec, as a new member would.
-func (o *Observer) findRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+// checkNewMemberSchedulable finds out whether a node could run a new member, and sets c.NoRoom if not. It tries the
+// last spec known to work first and then the current spec, as a new member would.
+func (o *Observer) checkNewMemberSchedulable(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if member.Unproven(c) {
 		proven := member.AsProven(c)
-		room, err := o.hasRoom(ctx, reader, proven)
+		room, err := o.canScheduleNewMember(ctx, reader, proven)
 		c.NodesListed = proven.NodesListed
 		if room || err != nil {
 			return err
 		}
 	}
-	room, err := o.hasRoom(ctx, reader, c)
+	room, err := o.canScheduleNewMember(ctx, reader, c)
 	c.NoRoom, c.RoomOnlyForSpec = !room, room && member.Unproven(c)
 	if err != nil || room {
 		return err
 	}
-	supply, err := o.readSupply(ctx, reader, c, c.NewVolumeClass())
+	supply, err := o.readVolumeSupply(ctx, reader, c, c.NewVolumeClass())
 	size := member.StorageSize(c.Object)
 	handMade := supply.Static || c.NewVolumeClass() == "" // no provisioner binds a PVC without a class
 	c.NoSpareVolume = err != nil || (handMade && supply.CountFitting(size.Value()) == 0)
@@ -56,7 +56,7 @@ func (o *Observer) findRoom(ctx context.Context, reader client.Reader, c *state.
 	return err
 }
 
-func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.Cluster) (bool, error) {
+func (o *Observer) canScheduleNewMember(ctx context.Context, reader client.Reader, c *state.Cluster) (bool, error) {
 	nodes, err := o.listNodes(ctx, reader, c)
 	if err != nil {
 		return false, err
@@ -74,7 +74,7 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 	if len(names) == 0 || !slices.ContainsFunc(c.Members, local) {
 		return len(names) > 0, nil
 	}
-	supply, err := o.readSupply(ctx, reader, c, c.NewVolumeClass())
+	supply, err := o.readVolumeSupply(ctx, reader, c, c.NewVolumeClass())
 	if apierrors.IsForbidden(err) { // the role of an earlier release has no StorageClasses
 		return true, nil
 	}
@@ -85,27 +85,27 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 // relapseTime is how long it is remembered that only a lack of room kept a voter from being replaced.
 const relapseTime = time.Hour
 
-// shortage is a voter's lack of both its node and room for a replacement.
-type shortage struct {
+// nodeShortage tracks a voter whose node is down while no other node has room for a replacement member.
+type nodeShortage struct {
 	state.Shortage
 
 	// began is when the shortage was first seen, and overdue is when it was last seen to outlast spec.repair.after.
 	began, overdue time.Time
 }
 
-// shortages are by the ID of the voter.
-type shortages map[uint64]shortage
+// nodeShortagesByVoter has the voters whose node is down with no room for a replacement, by member ID.
+type nodeShortagesByVoter map[uint64]nodeShortage
 
 // record sets c.Shortages, and returns the shortages that must still be remembered.
-func (last shortages) record(c *state.Cluster) shortages {
-	kept := shortages{}
+func (last nodeShortagesByVoter) record(c *state.Cluster) nodeShortagesByVoter {
+	kept := nodeShortagesByVoter{}
 	for _, m := range c.Voters() {
 		s := last[m.ID]
 		recent := c.Now.Sub(s.overdue) < relapseTime
 		switch {
 		case m.Health == state.Healthy:
 			s.Shortage = state.Shortage{}
-		case !c.NoRoom || !lacksNode(c, m):
+		case !c.NoRoom || !isDownWithItsNode(c, m):
 		case !s.Seen:
 			s.Shortage, s.began = state.Shortage{Seen: true, Relapse: recent}, c.Now
 		case c.Now.Sub(s.began) >= member.RepairAfter(c.Object):

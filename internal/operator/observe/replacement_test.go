@@ -75,7 +75,7 @@ func TestReadReplacementRoom(t *testing.T) {
 			if err := o.readNodes(t.Context(), o.Live, c); err != nil {
 				t.Fatal(err)
 			}
-			if err := o.readReplacementRoom(t.Context(), o.Live, c); err != nil || c.NoRoom == row.room {
+			if err := o.checkReplacementSchedulable(t.Context(), o.Live, c); err != nil || c.NoRoom == row.room {
 				t.Errorf("there is room: %t (%v), want %t", !c.NoRoom, err, row.room)
 			}
 			if c.NoSpareVolume != (row.class != "") {
@@ -89,7 +89,7 @@ func TestReadReplacementRoom_OnlyWhileAVoterLacksItsNode(t *testing.T) {
 	c := statetest.Formed(3).Crash(2).Build()
 	c.Nodes = map[string]state.Node{c.Members[2].NodeName(): {Ready: true}}
 	o := &Observer{Live: fake.NewClientBuilder().Build()} // no node has room
-	if err := o.readReplacementRoom(t.Context(), o.Live, c); err != nil || c.NoRoom {
+	if err := o.checkReplacementSchedulable(t.Context(), o.Live, c); err != nil || c.NoRoom {
 		t.Errorf("room was looked for although the member's node is ready (%v)", err)
 	}
 }
@@ -103,7 +103,7 @@ func TestShortages_RelapseNeedsALongAbsenceWithinTheHour(t *testing.T) {
 		"it only rebooted":                   {3 * time.Minute, 2 * time.Minute, false},
 		"that was long ago":                  {18 * time.Minute, 2 * time.Hour, false},
 	} {
-		var memory shortages
+		var memory nodeShortagesByVoter
 		see := func(after time.Duration, down bool) state.Shortage {
 			b := statetest.Formed(3)
 			if down {

@@ -19,7 +19,7 @@ import (
 )
 
 // addHelperPod records a Pod that inspects, fills or holds a volume, and reports whether the Pod is a helper Pod.
-func addHelperPod(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
+func addHelperPod(c *state.Cluster, pod *corev1.Pod, found *podsAndVolumes) bool {
 	component := pod.Labels[metadata.ComponentLabel]
 	if component == jobs.ComponentArchiveKeeper {
 		return true // a restore test has the labels of a restore, but belongs to its EtcdArchive
@@ -30,7 +30,7 @@ func addHelperPod(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 	}
 	switch owner := controllerOf(pod); {
 	case owner != "" && owner != c.Object.UID: // a Pod without an owner is inherited, like the volumes
-		addForeign(c, "Pod", pod.Name, nil)
+		addForeignObject(c, "Pod", pod.Name, nil)
 	case component == metadata.ComponentHolder:
 		c.Holder = new(jobs.ParseHolder(pod))
 	case component == metadata.ComponentInspection:
@@ -47,8 +47,8 @@ func addHelperPod(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 	return true
 }
 
-// readReseeds reads the ConfigMaps that record restores, recoveries and takeovers.
-func readReseeds(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
+// readRecoveryRecords reads the ConfigMaps that record restores, recoveries and takeovers.
+func readRecoveryRecords(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
 	var configMaps corev1.ConfigMapList
 	in = append(slices.Clone(in), client.MatchingLabels{
 		metadata.LabelCluster: c.Object.Name, metadata.ComponentLabel: metadata.ComponentRecovery,
@@ -62,9 +62,9 @@ func readReseeds(ctx context.Context, reader client.Reader, c *state.Cluster, in
 		owner := controllerOf(cm)
 		switch {
 		case err != nil:
-			addForeign(c, "ConfigMap", cm.Name, err)
+			addForeignObject(c, "ConfigMap", cm.Name, err)
 		case owner != "" && owner != c.Object.UID, cm.DeletionTimestamp != nil:
-			addForeign(c, "ConfigMap", cm.Name, nil)
+			addForeignObject(c, "ConfigMap", cm.Name, nil)
 		default:
 			c.Reseeds = append(c.Reseeds, r)
 		}
@@ -73,10 +73,10 @@ func readReseeds(ctx context.Context, reader client.Reader, c *state.Cluster, in
 	return nil
 }
 
-// assignToReseeds moves Pods and PVCs from o to the restore, recovery or takeover that they belong to, and returns the
-// rest. Before the switch to the new cluster, that is the new cluster's volume. After the switch, it is the old
-// cluster's volumes and the Pods on them.
-func assignToReseeds(c *state.Cluster, o objects) objects {
+// assignObjectsToRecoveries moves Pods and PVCs from o to the restore, recovery or takeover that they belong to, and
+// returns the rest. Before the switch to the new cluster, that is the new cluster's volume. After the switch, it is the
+// old cluster's volumes and the Pods on them.
+func assignObjectsToRecoveries(c *state.Cluster, o podsAndVolumes) podsAndVolumes {
 	if c.Latch == nil {
 		return o // without the latch, the current lineage is unknown
 	}
@@ -86,7 +86,7 @@ func assignToReseeds(c *state.Cluster, o objects) objects {
 			r.SeedPod = &s
 			delete(o.seedPods, name)
 		}
-		rest := objects{seedPods: o.seedPods}
+		rest := podsAndVolumes{seedPods: o.seedPods}
 		for _, p := range o.pods {
 			if p.Volume != "" && r.Switched(c.Latch) && state.BaseToken(p.Token) == state.BaseToken(r.From) {
 				r.Strays = append(r.Strays, p)

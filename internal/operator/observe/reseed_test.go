@@ -42,7 +42,7 @@ func TestJoin_RecoveryVolumes(t *testing.T) {
 					},
 				},
 			}
-			joinMembers(c, objects{volumes: volumes}, answers{})
+			assembleMembers(c, podsAndVolumes{volumes: volumes}, etcdResponses{})
 			r := c.Reseeds[0]
 			got := ""
 			if r.Volume != nil {
@@ -67,7 +67,7 @@ func TestJoin_VolumesOfSecondRecovery(t *testing.T) {
 				Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "c-3", Formed: true},
 				Seeding: state.Seeding{Reseeds: recoveries},
 			}
-			joinMembers(c, objects{volumes: []state.Volume{{Name: "lost", Token: "b-2"}}}, answers{})
+			assembleMembers(c, podsAndVolumes{volumes: []state.Volume{{Name: "lost", Token: "b-2"}}}, etcdResponses{})
 			if len(second.Former) != 1 {
 				t.Errorf("its former volumes are %v, want the lost one", second.Former)
 			}
@@ -91,7 +91,7 @@ func TestJoin_PodsOfLostClusterAreStrays(t *testing.T) {
 				Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: test.latch, Formed: true},
 				Seeding: state.Seeding{Reseeds: []*state.Reseed{{From: "lost-1", To: "new-2"}}},
 			}
-			joinMembers(c, objects{pods: []state.Pod{{Name: "demo-0", Token: "lost-1", Volume: test.volume}}}, answers{})
+			assembleMembers(c, podsAndVolumes{pods: []state.Pod{{Name: "demo-0", Token: "lost-1", Volume: test.volume}}}, etcdResponses{})
 			if strays := c.Reseeds[0].Strays; len(strays) != test.strays || len(c.Leftovers.Foreign) != test.foreign {
 				t.Errorf("strays %v, foreign %v; want %d, %d", strays, c.Leftovers.Foreign, test.strays, test.foreign)
 			}
@@ -117,7 +117,7 @@ func TestAddHelperPod_InspectionPodOwner(t *testing.T) {
 				pod.OwnerReferences = []metav1.OwnerReference{{UID: test.owner, Controller: new(true)}}
 			}
 			c := &state.Cluster{Object: object}
-			if !addHelperPod(c, pod, &objects{}) {
+			if !addHelperPod(c, pod, &podsAndVolumes{}) {
 				t.Fatal("the Pod is mistaken for a member's")
 			}
 			if len(c.Inspections) != test.inspections || len(c.Leftovers.Foreign) != test.foreign {
@@ -138,7 +138,7 @@ func TestJoin_SalvagePodWithoutRecoveryIsGivenUp(t *testing.T) {
 			},
 		},
 	}
-	joinMembers(c, objects{seedPods: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, answers{})
+	assembleMembers(c, podsAndVolumes{seedPods: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, etcdResponses{})
 	if c.Reseeds[0].SeedPod == nil || c.Reseeds[0].SeedPod.Pod != name {
 		t.Errorf("the salvage of the recovery is %v, want %s", c.Reseeds[0].SeedPod, name)
 	}

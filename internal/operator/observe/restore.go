@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readRestore finds the archive that spec.restore names, until the restore is over. It reads live.
-func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
+// resolveRestoreSource finds the archive that spec.restore names, until the restore is over. It reads live.
+func (o *Observer) resolveRestoreSource(ctx context.Context, c *state.Cluster) error {
 	spec := c.Object.Spec.Restore
 	if spec == nil || (!c.WantsRestore() && c.ActiveReseed() == nil) {
 		return nil
@@ -40,8 +40,8 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	case err != nil:
 		return fmt.Errorf("read the EtcdArchive: %w", err)
 	}
-	want.Archive = locationOf(&a)
-	problem, err := o.readBackup(ctx, c.Object.Namespace, want)
+	want.Archive = archiveLocationOf(&a)
+	problem, err := o.whyBackupNotRestorable(ctx, c.Object.Namespace, want)
 	c.RestoreProblem = problem
 	if problem == "" && err == nil {
 		c.Restore = want
@@ -49,9 +49,11 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	return err
 }
 
-// readBackup returns why the requested EtcdBackup cannot be restored, if it cannot. A deleted EtcdBackup is accepted,
-// because its data may still be in object storage under its name.
-func (o *Observer) readBackup(ctx context.Context, namespace string, want *state.Restore) (problem string, err error) {
+// whyBackupNotRestorable returns why the requested EtcdBackup cannot be restored, if it cannot. A deleted EtcdBackup is
+// accepted, because its data may still be in object storage under its name.
+func (o *Observer) whyBackupNotRestorable(
+	ctx context.Context, namespace string, want *state.Restore,
+) (problem string, err error) {
 	if want.Asked.To == nil || want.Asked.To.BackupName == nil {
 		return "", nil
 	}

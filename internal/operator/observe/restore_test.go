@@ -48,7 +48,7 @@ func TestReadRestore_BackupName(t *testing.T) {
 			c.Object.Spec.Restore = &v1alpha1.RestoreSpec{
 				From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, To: &v1alpha1.RestoreTarget{BackupName: new("before-upgrade")},
 			}
-			if err := o.readRestore(t.Context(), c); err != nil {
+			if err := o.resolveRestoreSource(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
 			if found := c.Restore != nil; found != (tt.problem == "") || !strings.Contains(c.RestoreProblem+". "+c.RestoreAdvice.String(), tt.problem) ||

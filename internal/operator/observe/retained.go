@@ -16,13 +16,13 @@ import (
 var errNoRecords = errors.New("its annotations are missing: restore them, or remove its label " +
 	metadata.LabelCluster + " if it was recreated for a retained PersistentVolume")
 
-// lacksRecords reports whether the PVC has none of the operator's records, as when it was created by hand.
-func lacksRecords(pvc *corev1.PersistentVolumeClaim) bool {
+// lacksMemberAnnotations reports whether the PVC has none of the operator's records, as when it was created by hand.
+func lacksMemberAnnotations(pvc *corev1.PersistentVolumeClaim) bool {
 	return pvc.Annotations[metadata.AnnotationToken] == "" && pvc.Annotations[metadata.AnnotationMemberID] == ""
 }
 
-// usableRetiredVolumes returns the volumes of former members that may still hold usable data.
-func usableRetiredVolumes(volumes []state.Volume) []state.Volume {
+// usableVolumesOfRemovedMembers returns the volumes of former members that may still hold usable data.
+func usableVolumesOfRemovedMembers(volumes []state.Volume) []state.Volume {
 	var kept []state.Volume
 	for _, v := range volumes {
 		if v.Retired && v.Started && !v.Evidence && v.WhyUnusable() == "" {
@@ -32,10 +32,10 @@ func usableRetiredVolumes(volumes []state.Volume) []state.Volume {
 	return kept
 }
 
-// findUnlabeled looks for PVCs that are named like a member's, but that the cache lacks because they have no label.
+// findUnlabeledPVCs looks for PVCs that are named like a member's, but that the cache lacks because they have no label.
 // They matter before a new cluster starts, and while members in the bootstrap record (the latch) cannot be found.
-func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
-	unknown := unfoundMembers(c)
+func (o *Observer) findUnlabeledPVCs(ctx context.Context, c *state.Cluster) error {
+	unknown := recordedMembersWithoutPVC(c)
 	isNew := c.IsNew() && (c.MayStartEmpty() || c.ActiveReseed().Kind() == state.KindQuorumLoss)
 	if len(unknown) == 0 && !isNew {
 		return nil
@@ -48,10 +48,11 @@ func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
 		pvc := &pvcs.Items[i]
 		switch id, named := metadata.ParseVolumeName(c.Object.Name, pvc.Name); {
 		case !named || pvc.Labels[metadata.LabelCluster] == c.Object.Name:
-		case slices.Contains(unknown, id) && !lacksRecords(pvc):
-			addForeign(c, "PersistentVolumeClaim", pvc.Name, errLabelLost)
+		case slices.Contains(unknown, id) && !lacksMemberAnnotations(pvc):
+			addForeignObject(c, "PersistentVolumeClaim", pvc.Name, errLabelLost)
 		case pvc.DeletionTimestamp != nil:
-		case lacksRecords(pvc) || (isNew && !c.Ephemeral()): // otherwise the user has set it aside, as the status advised
+		case lacksMemberAnnotations(pvc) || (isNew && !c.Ephemeral()):
+			// Otherwise the user has set it aside, as the status advised.
 			c.Retained = append(c.Retained, state.Volume{
 				Name: pvc.Name, UID: pvc.UID, MemberID: id, PersistentVolume: pvc.Spec.VolumeName,
 				Version: pvc.Annotations[metadata.AnnotationVersion],
@@ -61,9 +62,9 @@ func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// unfoundMembers are the members that are in the bootstrap record (the latch) but have no PVC, while etcd's member list
-// is unknown.
-func unfoundMembers(c *state.Cluster) []uint64 {
+// recordedMembersWithoutPVC are the members that are in the bootstrap record (the latch) but have no PVC, while etcd's
+// member list is unknown.
+func recordedMembersWithoutPVC(c *state.Cluster) []uint64 {
 	if c.Ephemeral() || !c.Formed() || c.Etcd.Listed {
 		return nil
 	}

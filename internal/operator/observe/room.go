@@ -11,13 +11,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readResizeRoom finds out whether any node has room for a member that is to get more cpu or memory, or whose node can
-// never give it as much as the spec asks for. Only then does it help to create the Pod again.
-func (o *Observer) readResizeRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+// checkResizedPodsFitANode finds out whether any node has room for a member that is to get more cpu or memory, or whose
+// node can never give it as much as the spec asks for. Recreating the Pod helps only if such a node exists.
+func (o *Observer) checkResizedPodsFitANode(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var nodes scheduling.Nodes
 	for i := range c.Members {
 		m := &c.Members[i]
-		if m.Pod == nil || (!m.Pod.Resize.Infeasible && !m.Pod.Resize.TooLarge && !asksForMore(c, m.Pod)) {
+		if m.Pod == nil || (!m.Pod.Resize.Infeasible && !m.Pod.Resize.TooLarge && !specAsksForMoreResources(c, m.Pod)) {
 			continue
 		}
 		if nodes == nil {
@@ -26,7 +26,7 @@ func (o *Observer) readResizeRoom(ctx context.Context, reader client.Reader, c *
 				return err
 			}
 		}
-		request, err := requestOf(ctx, reader, c, *m)
+		request, err := schedulingRequestOf(ctx, reader, c, *m)
 		if err != nil {
 			return err
 		}
@@ -36,12 +36,12 @@ func (o *Observer) readResizeRoom(ctx context.Context, reader client.Reader, c *
 	return nil
 }
 
-func asksForMore(c *state.Cluster, p *state.Pod) bool {
+func specAsksForMoreResources(c *state.Cluster, p *state.Pod) bool {
 	return member.Edited(c.Object, p.Version, p.Applied).More
 }
 
-// requestOf returns what the member's next Pod asks of its node, if it gets the spec.
-func requestOf(
+// schedulingRequestOf returns what the member's next Pod needs from a node, if the Pod is built from the current spec.
+func schedulingRequestOf(
 	ctx context.Context, reader client.Reader, c *state.Cluster, m state.Member,
 ) (scheduling.Request, error) {
 	request := scheduling.ForMember(c.Object)

@@ -116,7 +116,7 @@ func TestReadResizeRoom(t *testing.T) {
 			}
 			api := kubetest.New(t, objects...)
 			o := &Observer{Live: api}
-			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readResizeRoom(t.Context(), api, c)); err != nil {
+			if err := errors.Join(o.readNodes(t.Context(), api, c), o.checkResizedPodsFitANode(t.Context(), api, c)); err != nil {
 				t.Fatal(err)
 			}
 			if got := c.Members[1].Pod.Resize.Room; got != row.want {

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// findColocated finds the voters that could not restart with a changed spec, because it has new rules to keep members
-// apart.
-func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+// findVotersViolatingNewSpread finds the voters that could not restart with a changed spec, because it has new rules to
+// keep members apart.
+func (o *Observer) findVotersViolatingNewSpread(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if !member.HasUnprovenSeparation(c) {
 		return nil
 	}
@@ -24,14 +24,14 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 	var voters []scheduling.Voter
 	members := votersWithPV(c)
 	for _, m := range members {
-		request, err := requestOf(ctx, reader, c, m)
+		request, err := schedulingRequestOf(ctx, reader, c, m)
 		if err != nil {
 			return err
 		}
 		voters = append(voters, scheduling.Voter{Node: m.NodeName(), Request: request, Zonal: m.Volume.PV.Zonal})
 	}
 	for i, move := range nodes.Rollout(voters) {
-		// The node that has come for a placeholder may be full.
+		// An autoscaler may have added a node for the member's placeholder Pod, but other Pods may have filled that node.
 		if p := c.PlaceholderOf(members[i].Name); move != nil && !move.Blocked && p != nil && !c.HoldsRoom(p) {
 			move.Blocked, move.NewNodeHelps, move.AwaitsProof = true, true, true
 		}
@@ -40,10 +40,10 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 	return nil
 }
 
-// findSkewed finds the voters that could not restart where a scale-down has left them. A scale-down removes unhealthy
-// voters first, so all voters of a zone may be gone, and the scheduler checks a spread constraint again for each new
-// Pod.
-func (o *Observer) findSkewed(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+// findVotersViolatingMaxSkew finds the voters that could not restart where a scale-down has left them. A scale-down
+// removes unhealthy voters first, so all voters of a zone may be gone, and the scheduler checks a spread constraint
+// again for each new Pod.
+func (o *Observer) findVotersViolatingMaxSkew(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	mustMoveBack := func(m state.Member) bool { return m.ScaledDown() && m.Slot >= c.Replicas() }
 	if !slices.ContainsFunc(c.Members, mustMoveBack) || len(member.Separation(c.Object)) == 0 ||
 		member.HasUnprovenSeparation(c) {
@@ -58,7 +58,7 @@ func (o *Observer) findSkewed(ctx context.Context, reader client.Reader, c *stat
 		placed[m.NodeName()]++
 	}
 	for _, m := range votersWithPV(c) {
-		request, err := requestOf(ctx, reader, c, m)
+		request, err := schedulingRequestOf(ctx, reader, c, m)
 		if err != nil {
 			return err
 		}

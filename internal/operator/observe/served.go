@@ -17,19 +17,20 @@ import (
 // handshakeTimeout bounds the handshake that shows which certificate a process serves.
 const handshakeTimeout = time.Second
 
-// served has the certificates that each etcd process was last seen to serve, by Pod UID. Only a process that serves
-// something other than what is published is queried again, so no process is queried in the steady state.
-type served map[types.UID]state.ServedCertificates
+// servedCertificatesByPod has the certificates that each etcd process was last seen to serve, by Pod UID. Only a
+// process that serves something other than what is published is queried again, so no process is queried in the steady
+// state.
+type servedCertificatesByPod map[types.UID]state.ServedCertificates
 
-// readServed finds out which certificates the members serve. Only a new connection proves that a renewal has arrived.
-// A member that still listens on http for its peers is not asked, because it is about to be restarted.
-func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
+// readServedCertificates finds out which certificates the members serve. Only a new connection proves that a renewal
+// has arrived. A member that still listens on http for its peers is not asked, because it is about to be restarted.
+func (o *Observer) readServedCertificates(ctx context.Context, c *state.Cluster) {
 	if c.TLS == nil {
 		return
 	}
 	last := o.memoryOf(c).servedCertificates
 	peer, client := o.Credentials.Certificates(clusterKey(c))
-	now := served{}
+	now := servedCertificatesByPod{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for i := range c.Members {
@@ -44,7 +45,7 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 			case stillStarting(*m):
 				m.Certificates = state.ServedCertificates{}
 			default:
-				m.Certificates = o.fetchFingerprints(ctx, m.Pod.IP, peer, client)
+				m.Certificates = o.fetchCertificateFingerprints(ctx, m.Pod.IP, peer, client)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -61,9 +62,9 @@ func stillStarting(m state.Member) bool {
 	return !m.Probe.Answered && !m.Pod.Ready && m.Pod.RunningFor.Abs() < suspectAfter
 }
 
-// fetchFingerprints returns the fingerprints of a member's certificates. It presents client certificates that the
-// member accepts, because etcd logs a warning for each rejected connection.
-func (o *Observer) fetchFingerprints(
+// fetchCertificateFingerprints returns the fingerprints of a member's certificates. It presents client certificates
+// that the member accepts, because etcd logs a warning for each rejected connection.
+func (o *Observer) fetchCertificateFingerprints(
 	ctx context.Context, ip string, peer, client *tls.Certificate,
 ) state.ServedCertificates {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)

@@ -53,7 +53,7 @@ func (p *processes) handshake(ctx context.Context, address string, certificate *
 func (p *processes) asks(t *testing.T, o *Observer, c *state.Cluster) []string {
 	t.Helper()
 	p.asked = map[string]int{}
-	o.readServed(t.Context(), c)
+	o.readServedCertificates(t.Context(), c)
 	for address, times := range p.asked {
 		if times != 1 {
 			t.Errorf("%s was asked %d times at once", address, times)
@@ -242,7 +242,7 @@ func TestReadServed_Concurrent(t *testing.T) {
 		}
 		o := &Observer{Credentials: &etcd.Credentials{}, Prober: observetest.Prober{Served: slow}}
 		start := time.Now()
-		o.readServed(t.Context(), renewedTo("peer-1", "peer-1"))
+		o.readServedCertificates(t.Context(), renewedTo("peer-1", "peer-1"))
 		if took := time.Since(start); took != 2*each { // for the two ports of a member
 			t.Errorf("the handshakes were not concurrent: they took %s", took)
 		}

@@ -33,7 +33,7 @@ func readServices(ctx context.Context, reader client.Reader, c *state.Cluster, i
 			c.PeerService = &state.PeerService{IPv6: len(families) > 0 && families[0] == corev1.IPv6Protocol}
 		case !ofSlot, svc.DeletionTimestamp != nil:
 		case svc.Name == metadata.PeerAddressName(c.Object.Name, slot):
-			c.PeerAddresses = copyWith(c.PeerAddresses, slot, svc.Spec.ClusterIP)
+			c.PeerAddresses = copyMapWithEntry(c.PeerAddresses, slot, svc.Spec.ClusterIP)
 		case svc.Name == metadata.MemberServiceName(c.Object.Name, slot) && component == metadata.ComponentMemberService:
 			c.MemberServices = append(c.MemberServices, slot)
 			if network.Steered(svc) {

@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// sightingKey identifies a state of a Pod or node. If since is set, the object has been unready since then, by the
-// clock of its kubelet or a controller. Otherwise the key stands for a Pod that exists or a node that does not.
-type sightingKey struct {
+// podOrNodeStateKey identifies a state of a Pod or node. If since is set, the object has been unready since then, by
+// the clock of its kubelet or a controller. Otherwise the key stands for a Pod that exists or a node that does not.
+type podOrNodeStateKey struct {
 	// podless is the ID of a member that has no Pod.
 	podless uint64
 	pod     types.UID
@@ -20,17 +20,17 @@ type sightingKey struct {
 	ready bool
 }
 
-// sightings are when this operator process first saw each state of a Pod or node. Clock skew, a clock change or a
+// firstSeenTimes are when this operator process first saw each state of a Pod or node. Clock skew, a clock change or a
 // suspended machine must not lengthen the time that something has been unready, or a member would be replaced too
 // early. So plans compare this process's times, which are monotonic, unlike the timestamps from Kubernetes.
-type sightings map[sightingKey]time.Time
+type firstSeenTimes map[podOrNodeStateKey]time.Time
 
 // recordFirstSeen replaces the Kubernetes timestamps at which Pods and nodes became unready with the times at which the
 // operator first saw that. It also fills in when Pods were first seen and became ready, and when nodes disappeared. It
 // returns the sightings that still matter.
-func (s sightings) recordFirstSeen(c *state.Cluster) sightings {
-	kept := sightings{}
-	seen := func(u sightingKey) time.Time {
+func (s firstSeenTimes) recordFirstSeen(c *state.Cluster) firstSeenTimes {
+	kept := firstSeenTimes{}
+	seen := func(u podOrNodeStateKey) time.Time {
 		first, known := s[u]
 		if !known {
 			first = c.Now
@@ -38,7 +38,7 @@ func (s sightings) recordFirstSeen(c *state.Cluster) sightings {
 		kept[u] = first
 		return first
 	}
-	notReady := func(u sightingKey, since time.Time) time.Time {
+	notReady := func(u podOrNodeStateKey, since time.Time) time.Time {
 		if since.IsZero() {
 			return since
 		}
@@ -47,25 +47,26 @@ func (s sightings) recordFirstSeen(c *state.Cluster) sightings {
 	}
 	for i := range c.Members {
 		if m := &c.Members[i]; m.Pod == nil {
-			m.NoPodSince = seen(sightingKey{podless: m.ID})
+			m.NoPodSince = seen(podOrNodeStateKey{podless: m.ID})
 		}
 		if p := c.Members[i].Pod; p != nil {
-			p.NotReadySince, p.Seen = notReady(sightingKey{pod: p.UID}, p.NotReadySince), seen(sightingKey{pod: p.UID})
+			p.NotReadySince = notReady(podOrNodeStateKey{pod: p.UID}, p.NotReadySince)
+			p.Seen = seen(podOrNodeStateKey{pod: p.UID})
 			if p.Ready {
-				p.ReadySince = seen(sightingKey{pod: p.UID, since: p.RunningSince.Unix(), ready: true})
+				p.ReadySince = seen(podOrNodeStateKey{pod: p.UID, since: p.RunningSince.Unix(), ready: true})
 			}
 		}
 	}
 	for name, n := range c.Nodes {
-		n.NotReadySince = notReady(sightingKey{node: name}, n.NotReadySince)
+		n.NotReadySince = notReady(podOrNodeStateKey{node: name}, n.NotReadySince)
 		c.Nodes[name] = n
 	}
-	for _, name := range nodesOf(c) {
+	for _, name := range namesOfUsedNodes(c) {
 		if _, exists := c.Nodes[name]; c.Nodes != nil && !exists && name != "" {
 			if c.GoneSince == nil {
 				c.GoneSince = map[string]time.Time{}
 			}
-			c.GoneSince[name] = seen(sightingKey{node: name})
+			c.GoneSince[name] = seen(podOrNodeStateKey{node: name})
 		}
 	}
 	return kept

@@ -13,7 +13,7 @@ import (
 func TestSightings_NotReadySince(t *testing.T) {
 	const ahead = 10 * time.Minute // is how far the operator's clock is ahead of the others
 	written := statetest.Now
-	observed := func(s *sightings, after time.Duration, since time.Time) *state.Cluster {
+	observed := func(s *firstSeenTimes, after time.Duration, since time.Time) *state.Cluster {
 		c := statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Ready, m.Pod.NotReadySince = false, since }).
 			With(func(c *state.Cluster) {
 				c.Now, c.Nodes["node-1"] = written.Add(ahead+after), state.Node{NotReadySince: since}
@@ -21,7 +21,7 @@ func TestSightings_NotReadySince(t *testing.T) {
 		*s = s.recordFirstSeen(c)
 		return c
 	}
-	s := &sightings{}
+	s := &firstSeenTimes{}
 	seen := func(what string, c *state.Cluster, want time.Time) {
 		t.Helper()
 		if pod, node := c.Members[1].Pod.NotReadySince, c.Nodes["node-1"].NotReadySince; !pod.Equal(want) || !node.Equal(want) {
@@ -35,13 +35,13 @@ func TestSightings_NotReadySince(t *testing.T) {
 	seen("ready", observed(s, 3*time.Minute, time.Time{}), time.Time{})
 	seen("after it was seen to be ready", observed(s, 4*time.Minute, written), first.Add(4*time.Minute))
 	seen("written by a clock that is ahead of the operator's", observed(s, 0, first.Add(time.Hour)), first)
-	seen("by an operator that was restarted", observed(&sightings{}, 5*time.Minute, written), first.Add(5*time.Minute))
+	seen("by an operator that was restarted", observed(&firstSeenTimes{}, 5*time.Minute, written), first.Add(5*time.Minute))
 	*s = nil
 	seen("after the cluster was gone", observed(s, 6*time.Minute, written), first.Add(6*time.Minute))
 }
 
 func TestSightings_NodeGoneSince(t *testing.T) {
-	s := &sightings{}
+	s := &firstSeenTimes{}
 	observed := func(after time.Duration) time.Time {
 		c := statetest.Formed(3).With(func(c *state.Cluster) {
 			c.Now = c.Now.Add(after)
@@ -63,7 +63,7 @@ func TestSightings_NodeGoneSince(t *testing.T) {
 func TestSightings_KeepMonotonicClock(t *testing.T) {
 	c := statetest.Formed(1).Member(0, func(m *state.Member) { m.Pod.NotReadySince = statetest.Now }).Build()
 	c.Now = time.Now()
-	sightings{}.recordFirstSeen(c)
+	firstSeenTimes{}.recordFirstSeen(c)
 	for what, at := range map[string]time.Time{"not ready": c.Members[0].Pod.NotReadySince, "known": c.Members[0].Pod.Seen} {
 		if !strings.Contains(at.String(), " m=") { // see time.Time.String
 			t.Errorf("the Pod is %s since %s, which has no monotonic clock reading", what, at)

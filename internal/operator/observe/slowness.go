@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/slowness"
 )
 
-// readSlowness passes the observation's readings to package slowness, which adds its verdicts to the members.
-func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
+// detectSlowMembers passes the observation's readings to package slowness, which adds its verdicts to the members.
+func (o *Observer) detectSlowMembers(ctx context.Context, c *state.Cluster) {
 	history := &o.memoryOf(c).latency
 	if !c.Formed() || c.Hibernated() {
 		*history = slowness.History{}
@@ -27,7 +27,7 @@ func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 	history.TrackVoters(c)
 	if !c.Etcd.CutShort {
 		if history.NeedsLoads(c.Now) {
-			history.AddLoads(c.Now, o.readLoads(ctx, c))
+			history.AddLoads(c.Now, o.readVoterLoadMetrics(ctx, c))
 		}
 		history.Judge(c, o.Now())
 	}
@@ -37,9 +37,9 @@ func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// readLoads returns the voters' metrics by member ID, without those that cannot be read. It remembers the Pods
-// whose metrics are too large, until a reading succeeds.
-func (o *Observer) readLoads(ctx context.Context, c *state.Cluster) map[uint64]usage.Load {
+// readVoterLoadMetrics returns the voters' metrics by member ID, without those that cannot be read. It remembers the
+// Pods whose metrics are too large, until a reading succeeds.
+func (o *Observer) readVoterLoadMetrics(ctx context.Context, c *state.Cluster) map[uint64]usage.Load {
 	loads := map[uint64]usage.Load{}
 	mem := o.memoryOf(c)
 	var oversized []types.UID

@@ -26,7 +26,7 @@ func TestReadSlowness_PassesOnTheReadings(t *testing.T) {
 		slow.Pod.WasReady, slow.Probe.ReadTime = true, time.Second
 		for range 15 {
 			c.Now, fsyncs = c.Now.Add(time.Second), usage.Timings{Count: fsyncs.Count + 1, Seconds: fsyncs.Seconds + 0.4}
-			o.readSlowness(t.Context(), c)
+			o.detectSlowMembers(t.Context(), c)
 		}
 		if !slow.Slowness.Outlier || slow.Slowness.Cause != want {
 			t.Errorf("got %+v, want an outlier with the cause %s", slow.Slowness, want)
@@ -87,7 +87,7 @@ func TestReadSlowness_RemembersOversizedMetrics(t *testing.T) {
 	} {
 		step.change()
 		c.Now = c.Now.Add(time.Minute)
-		o.readSlowness(t.Context(), c)
+		o.detectSlowMembers(t.Context(), c)
 		if m.MetricsTooLarge != step.want || c.Members[0].MetricsTooLarge {
 			t.Errorf("%s: got %t, and %t for another member", step.name, m.MetricsTooLarge, c.Members[0].MetricsTooLarge)
 		}

@@ -36,7 +36,7 @@ func timeCall(ctx context.Context, limit time.Duration, call func(context.Contex
 }
 
 // timeRequests makes the clients time their requests, and returns a function that adds the times to the answers.
-func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podClients) func(*answers) {
+func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podClients) func(*etcdResponses) {
 	history := &o.memoryOf(c).latency
 	cutShort := history.MustCutShort(c.Now, pods)
 	for _, p := range pods {
@@ -44,7 +44,7 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 			clients[p.UID] = &timedClient{Client: client, Timing: history.ChooseTiming(c, p, cutShort), time: o.Prober.Time}
 		}
 	}
-	return func(a *answers) {
+	return func(a *etcdResponses) {
 		a.etcd.CutShort = cutShort && (!a.etcd.Serving || !a.etcd.Listed)
 		for uid, p := range a.probes {
 			if timed, is := clients[uid].(*timedClient); is {

@@ -32,86 +32,87 @@ const (
 	returnInterval = 30 * time.Second
 )
 
-// sourceMemory is what the operator remembers about the etcd that one takeover copies (the source).
-type sourceMemory struct {
+// takeoverSourceMemory is what the operator remembers about the etcd that one takeover copies (the source).
+type takeoverSourceMemory struct {
 	record types.UID
-	// watching reports whether watches may be open.
+	// watching reports whether the operator may hold open watches on the source etcd.
 	watching    bool
 	silentSince time.Time
-	// last is the last answer since the final copy.
+	// last is the source etcd's last reported revision and alarms, since its data was copied for the final time.
 	last *state.SourceAnswer
 	// returned reports whether the source answered when it was last checked after the switch.
 	returned bool
 	checked  time.Time
-	policies policiesReading
+	policies networkPoliciesCheck
 }
 
-// sourceReader makes one observation of the etcd that is taken over (the source).
-type sourceReader struct {
+// takeoverSourceReader makes one observation of the etcd that is taken over (the source).
+type takeoverSourceReader struct {
 	sources source.Client
 	live    client.Reader
 	c       *state.Cluster
 	r       *state.Reseed
 	access  source.Access
-	known   *sourceMemory
+	known   *takeoverSourceMemory
 	// namespaces is Observer.Namespaces.
 	namespaces []string
 }
 
-// readSource fills in c.Source. The operator dials only the URLs at which the trial Pod, which is in the cluster's
-// namespace, reports that it has reached the source.
-func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
+// readTakeoverSource fills in c.Source. That is the state of the etcd that spec.adopt names (the source). The operator
+// dials only the URLs at which the trial Pod, which makes a read-only test copy from the cluster's namespace, reports
+// that it has reached the source.
+func (o *Observer) readTakeoverSource(ctx context.Context, c *state.Cluster) error {
 	r, key, known := c.Takeover(), clusterKey(c), &o.memoryOf(c).source
 	if r == nil || o.Sources == nil {
-		o.forgetSource(key, known)
+		o.forgetTakeoverSource(key, known)
 		return nil
 	}
 	watches := r.Trial() != nil && (r == c.ActiveReseed() || c.AwaitsFirstMember(r)) && !c.RollingBack()
 	if known.record != r.UID || (known.watching && !watches) {
-		o.forgetSource(key, known)
+		o.forgetTakeoverSource(key, known)
 	}
 	known.record, known.watching = r.UID, watches
-	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: known, namespaces: o.Namespaces}
+	s := takeoverSourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: known, namespaces: o.Namespaces}
 	if c.RollingBack() {
-		s.awaitReturn(ctx)
+		s.askSourceDuringRollback(ctx)
 		return nil
 	}
 	if r != c.ActiveReseed() && !c.IsTakeoverCanceled(r) && !watches {
-		s.checkReturn(ctx)
+		s.checkIfSourceRunsAgain(ctx)
 		return nil
 	}
 	s.readCredentials(ctx)
 	if watches {
 		s.watchURLs(ctx)
 	}
-	return s.readForNextStep(ctx)
+	return s.readForNextTakeoverStep(ctx)
 }
 
-func (o *Observer) forgetSource(cluster string, known *sourceMemory) {
+func (o *Observer) forgetTakeoverSource(cluster string, known *takeoverSourceMemory) {
 	if known.watching {
 		o.Sources.Forget(cluster)
 	}
-	*known = sourceMemory{}
+	*known = takeoverSourceMemory{}
 }
 
-// readForNextStep adds what the next decision about the takeover depends on.
-func (s *sourceReader) readForNextStep(ctx context.Context) error {
+// readForNextTakeoverStep adds what the next decision about the takeover depends on.
+func (s *takeoverSourceReader) readForNextTakeoverStep(ctx context.Context) error {
 	switch t, spec := s.r.Takeover, s.c.Object.Spec.Adopt; {
 	case s.c.IsTakeoverCanceled(s.r):
 		if t.Trial != nil && s.r.SeedPod == nil {
-			s.askState(ctx, askTimeout)
+			s.askRevisionAndAlarms(ctx, askTimeout)
 		}
 	case t.Trial == nil:
 		if s.r.Trial() != nil && spec != nil && spec.TakeOver != nil {
-			s.askState(ctx, askTimeout)
+			s.askRevisionAndAlarms(ctx, askTimeout)
 		}
-		s.readManagers(ctx)
-		s.readPolicies(ctx)
-		return s.readConflicts(ctx)
+		s.findManagingTools(ctx)
+		s.readNetworkPolicies(ctx)
+		return s.findNameConflicts(ctx)
 	case t.Copy != nil && s.r.Volume != nil && s.r.Volume.Started:
-		s.askBehindFence(ctx)
+		s.askSourceWhileWritesBlocked(ctx)
 	case t.FencedAt.IsZero() && s.r.SeedPod != nil && s.r.SeedPod.Report == nil:
-		s.askState(ctx, askTimeout)
+		s.askRevisionAndAlarms(ctx, askTimeout)
 	}
 	return nil
 }
@@ -144,9 +145,9 @@ func SourceAccess(
 	return a, "", nil
 }
 
-// readCredentials reads the Secret for connecting to the source. An error does not fail the observation, because a
-// takeover must still be canceled on time.
-func (s *sourceReader) readCredentials(ctx context.Context) {
+// readCredentials reads the Secret for connecting to the etcd that is taken over. An error does not fail the
+// observation, because a takeover must still be canceled on time.
+func (s *takeoverSourceReader) readCredentials(ctx context.Context) {
 	access, problem, err := SourceAccess(ctx, s.live, s.c, s.r)
 	if err != nil {
 		problem = state.StripVarying(err.Error())
@@ -154,8 +155,8 @@ func (s *sourceReader) readCredentials(ctx context.Context) {
 	s.access, s.c.Source = access, &state.TakeoverSource{Problem: problem}
 }
 
-// watchURLs holds a watch on every URL of the source, and reports which are still open.
-func (s *sourceReader) watchURLs(ctx context.Context) {
+// watchURLs holds a watch on every URL of the etcd that is taken over, and records which watches are still open.
+func (s *takeoverSourceReader) watchURLs(ctx context.Context) {
 	found, members := s.c.Source, s.r.SourceMembers()
 	for _, p := range s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID) {
 		// The old names may lead to the first member by now, which does not identify itself while it waits for the holder
@@ -179,7 +180,7 @@ func (s *sourceReader) watchURLs(ctx context.Context) {
 	found.SilentSince = s.known.silentSince
 }
 
-func (s *sourceReader) askState(ctx context.Context, timeout time.Duration) {
+func (s *takeoverSourceReader) askRevisionAndAlarms(ctx context.Context, timeout time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	answer, err := s.sources.Ask(ctx, s.access, s.r.Trial().ClusterID)
@@ -199,16 +200,16 @@ func (s *sourceReader) askState(ctx context.Context, timeout time.Duration) {
 	s.c.Source.Answer = found
 }
 
-// askBehindFence asks the source for its state after the final copy, while its writes are blocked (fenced). It keeps
-// the last answer, which shows whether the copy is complete once the source has stopped. It does not wait for a source
-// that cannot have a quorum.
-func (s *sourceReader) askBehindFence(ctx context.Context) {
+// askSourceWhileWritesBlocked asks the etcd that is taken over (the source) for its state after the final copy, while
+// its writes are blocked (fenced). It keeps the last answer, which shows whether the copy is complete once the source
+// has stopped. It does not wait for a source that cannot have a quorum.
+func (s *takeoverSourceReader) askSourceWhileWritesBlocked(ctx context.Context) {
 	found, members := s.c.Source, s.r.SourceMembers()
 	running := slices.DeleteFunc(slices.Clone(members), func(url string) bool {
 		return !slices.Contains(found.Answering, url) || slices.Contains(found.Stopping, url)
 	})
 	if len(running) >= quorum.Majority(len(members)) {
-		s.askState(ctx, askInPause)
+		s.askRevisionAndAlarms(ctx, askInPause)
 	}
 	if found.Answer != nil {
 		s.known.last = found.Answer
@@ -216,8 +217,9 @@ func (s *sourceReader) askBehindFence(ctx context.Context) {
 	found.Answer = s.known.last
 }
 
-// checkReturn finds out whether the source runs again after the switch, for as long as the spec names it.
-func (s *sourceReader) checkReturn(ctx context.Context) {
+// checkIfSourceRunsAgain finds out whether the etcd that was taken over has been started again after clients were
+// switched to this cluster. It checks for as long as spec.adopt is set.
+func (s *takeoverSourceReader) checkIfSourceRunsAgain(ctx context.Context) {
 	if s.c.Object.Spec.Adopt == nil {
 		return
 	}
@@ -232,9 +234,9 @@ func (s *sourceReader) checkReturn(ctx context.Context) {
 	s.c.Source = &state.TakeoverSource{Returned: s.known.returned}
 }
 
-// hasRunningPod reports whether a Pod of the source is running. That detects a source that cannot be asked, because its
-// Pod DNS names now lead to this cluster's members.
-func (s *sourceReader) hasRunningPod(ctx context.Context) bool {
+// hasRunningPod reports whether a Pod of the etcd that was taken over (the source) is running. That detects a source
+// that cannot be asked, because its Pod DNS names now lead to this cluster's members.
+func (s *takeoverSourceReader) hasRunningPod(ctx context.Context) bool {
 	return slices.ContainsFunc(certs.PodNames(s.c.Object), func(name string) bool {
 		host, service, _ := strings.Cut(name, ".")
 		var pod corev1.Pod
@@ -243,18 +245,19 @@ func (s *sourceReader) hasRunningPod(ctx context.Context) bool {
 	})
 }
 
-// awaitReturn asks the source during a rollback: before the members stop, and again once they have all stopped.
-func (s *sourceReader) awaitReturn(ctx context.Context) {
+// askSourceDuringRollback asks the etcd that was taken over for its state during a rollback to that etcd: before this
+// cluster's members stop, and again once they have all stopped.
+func (s *takeoverSourceReader) askSourceDuringRollback(ctx context.Context) {
 	s.known.returned = false
 	if !s.c.StoppedForRollBack() || (!s.r.Takeover.Resumed && len(s.c.Pods()) == 0) {
 		s.readCredentials(ctx)
-		s.askState(ctx, askTimeout)
+		s.askRevisionAndAlarms(ctx, askTimeout)
 	}
 }
 
-// readConflicts looks for objects of others with the names of the cluster's Pods, Services and PodDisruptionBudget. The
-// cache does not have them.
-func (s *sourceReader) readConflicts(ctx context.Context) error {
+// findNameConflicts looks for objects of others with the names of the cluster's Pods, Services and PodDisruptionBudget.
+// The cache does not have them.
+func (s *takeoverSourceReader) findNameConflicts(ctx context.Context) error {
 	name := s.c.Object.Name
 	var failed error
 	check := func(kind, object string, into client.Object) {

@@ -13,9 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readManagers finds the tools that manage the source's Services, and which of their other objects the cluster needs.
-// This is only for warnings, so an unreadable object, such as a StorageClass in namespaced mode, counts as unmanaged.
-func (s *sourceReader) readManagers(ctx context.Context) {
+// findManagingTools finds the tools, such as Helm, that manage the Services of the etcd that is taken over, and which
+// of their other objects the cluster needs. This is only for warnings, so an unreadable object, such as a StorageClass
+// in namespaced mode, counts as unmanaged.
+func (s *takeoverSourceReader) findManagingTools(ctx context.Context) {
 	found, namespace := s.c.Source, s.c.Object.Namespace
 	managerOf := func(namespace, name string, into client.Object) string {
 		err := s.live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into)
@@ -40,13 +41,13 @@ func (s *sourceReader) readManagers(ctx context.Context) {
 	if v := s.r.Volume; v != nil && v.ActualStorageClass != "" {
 		need("StorageClass "+v.ActualStorageClass, managerOf("", v.ActualStorageClass, &storagev1.StorageClass{}))
 	}
-	for _, name := range s.neededSecrets() {
+	for _, name := range s.secretNamesInSpec() {
 		need("Secret "+name, managerOf(namespace, name, &corev1.Secret{}))
 	}
 }
 
-// neededSecrets are the Secrets that the spec names.
-func (s *sourceReader) neededSecrets() []string {
+// secretNamesInSpec are the Secrets that the spec names.
+func (s *takeoverSourceReader) secretNamesInSpec() []string {
 	names := certs.SourceSecretNames(s.c.Object)
 	if image := s.c.Object.Spec.Image; image != nil {
 		for _, secret := range image.PullSecrets {

@@ -17,27 +17,27 @@ import (
 // policiesInterval limits how often all NetworkPolicies are listed, because a takeover can wait days for approval.
 const policiesInterval = 15 * time.Second
 
-// policiesReading is the last check of the NetworkPolicies, for one generation of the spec.
-type policiesReading struct {
+// networkPoliciesCheck is the last check of the NetworkPolicies, for one generation of the spec.
+type networkPoliciesCheck struct {
 	found      state.SourcePolicies
 	at         time.Time
 	generation int64
 }
 
-// readPolicies finds the NetworkPolicies that would cut off the source's clients. The cache has only the operator's own
-// NetworkPolicies.
-func (s *sourceReader) readPolicies(ctx context.Context) {
+// readNetworkPolicies finds the NetworkPolicies that would cut off the clients of the etcd that is taken over. The
+// cache has only the operator's own NetworkPolicies.
+func (s *takeoverSourceReader) readNetworkPolicies(ctx context.Context) {
 	if s.r.Trial() == nil {
 		return
 	}
 	last, generation := &s.known.policies, s.c.Object.Generation
 	if last.generation != generation || s.c.Now.Sub(last.at) >= policiesInterval {
-		*last = policiesReading{s.checkPolicies(ctx), s.c.Now, generation}
+		*last = networkPoliciesCheck{s.findBlockingNetworkPolicies(ctx), s.c.Now, generation}
 	}
 	s.c.Source.Policies = last.found
 }
 
-func (s *sourceReader) checkPolicies(ctx context.Context) (found state.SourcePolicies) {
+func (s *takeoverSourceReader) findBlockingNetworkPolicies(ctx context.Context) (found state.SourcePolicies) {
 	var (
 		services  corev1.ServiceList
 		pods      corev1.PodList
@@ -47,7 +47,7 @@ func (s *sourceReader) checkPolicies(ctx context.Context) (found state.SourcePol
 	if len(s.namespaces) > 0 {
 		found.Unknown = "the NetworkPolicies of the namespaces that the operator does not watch"
 	}
-	policies, err := s.listPolicies(ctx)
+	policies, err := s.listNetworkPolicies(ctx)
 	if len(policies) > 0 {
 		err = errors.Join(s.live.List(ctx, &services, here), s.live.List(ctx, &pods, here),
 			s.live.Get(ctx, client.ObjectKey{Name: obj.Namespace}, &namespace))
@@ -66,7 +66,7 @@ func (s *sourceReader) checkPolicies(ctx context.Context) (found state.SourcePol
 	return found
 }
 
-func (s *sourceReader) listPolicies(ctx context.Context) (all []networkingv1.NetworkPolicy, err error) {
+func (s *takeoverSourceReader) listNetworkPolicies(ctx context.Context) (all []networkingv1.NetworkPolicy, err error) {
 	namespaces := s.namespaces
 	if len(namespaces) == 0 {
 		namespaces = []string{corev1.NamespaceAll}

@@ -23,24 +23,26 @@ func (o *Observer) findSpareNode(ctx context.Context, reader client.Reader, c *s
 	if err != nil {
 		return err
 	}
-	request, taken := scheduling.ForMember(c.Object), nodesOf(c)
+	request, taken := scheduling.ForMember(c.Object), namesOfUsedNodes(c)
 	request.Separation = nil
 	free := slices.DeleteFunc(nodes.Hosts(request, nil), func(name string) bool { return slices.Contains(taken, name) })
 	if len(free) == 0 {
 		return nil
 	}
 	c.Spare = free[0]
-	return findMovable(ctx, reader, c, nodes)
+	return findVotersMovableToSpareNode(ctx, reader, c, nodes)
 }
 
-// findMovable finds the voters on the node that holds a majority that could restart on the spare node with their
-// volumes.
-func findMovable(ctx context.Context, reader client.Reader, c *state.Cluster, nodes scheduling.Nodes) error {
+// findVotersMovableToSpareNode finds the voters on the node that holds a majority that could restart on the spare node
+// with their volumes.
+func findVotersMovableToSpareNode(
+	ctx context.Context, reader client.Reader, c *state.Cluster, nodes scheduling.Nodes,
+) error {
 	for _, m := range c.Voters() {
 		if m.Volume == nil || m.NodeName() != c.CrowdedNode() {
 			continue
 		}
-		request, err := requestOf(ctx, reader, c, m)
+		request, err := schedulingRequestOf(ctx, reader, c, m)
 		if err != nil {
 			return err
 		}

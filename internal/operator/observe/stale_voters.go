@@ -16,55 +16,57 @@ const (
 	// the leader. etcd repeats a read's request to the leader every 500 ms.
 	promptTime     = 500 * time.Millisecond
 	unansweredTime = 3 * time.Second
-	// A symptom of stale voters (see hasSymptom) counts once it was seen in symptomChecks observations in a row, and for
-	// symptomTime.
+	// A sign that a member's raft state has an outdated list of voters (see showsOutdatedVoterList) counts once it was
+	// seen in symptomChecks observations in a row, and for symptomTime.
 	symptomChecks = 3
 	symptomTime   = 10 * time.Second
 )
 
-// memberTerm is one process of a member in one raft term. A member's raft state can lose track of the voters only when
-// its process starts.
-type memberTerm struct {
+// memberProcessInTerm is one process of a member in one raft term. A member's raft state can lose track of the voters
+// only when its process starts.
+type memberProcessInTerm struct {
 	member    uint64
 	container string
 	term      uint64
 }
 
-// votersCheck is the result of checking a member's voters, and when and how often that was tried.
-type votersCheck struct {
+// raftVotersCheck is the result of checking a member's voters, and when and how often that was tried.
+type raftVotersCheck struct {
 	result      state.RaftVoters
 	first, last time.Time
 	count       int
 }
 
-type votersChecks map[memberTerm]votersCheck
+type raftVotersChecks map[memberProcessInTerm]raftVotersCheck
 
-func (v votersCheck) addResult(now time.Time, result state.RaftVoters) votersCheck {
+func (v raftVotersCheck) addResult(now time.Time, result state.RaftVoters) raftVotersCheck {
 	if v.count == 0 {
 		v.first = now
 	}
-	return votersCheck{result: result, first: v.first, last: now, count: v.count + 1}
+	return raftVotersCheck{result: result, first: v.first, last: now, count: v.count + 1}
 }
 
-// askLeaders checks, once per term, whether each member that claims to lead has the current voters in its raft state.
-// It retries a failed check less and less often.
-func (o *Observer) askLeaders(ctx context.Context, c *state.Cluster, a *answers, pods []state.Pod, clients podClients) {
+// checkLeadersRaftVoters checks, once per term, whether each member that claims to lead has the current voters in its
+// raft state. It retries a failed check less and less often.
+func (o *Observer) checkLeadersRaftVoters(
+	ctx context.Context, c *state.Cluster, a *etcdResponses, pods []state.Pod, clients podClients,
+) {
 	if !c.Formed() {
 		return
 	}
 	for _, id := range c.Latch.StaleVoters {
 		a.raftVoters[id] = state.VotersStale
 	}
-	mem, kept := o.memoryOf(c), votersChecks{}
+	mem, kept := o.memoryOf(c), raftVotersChecks{}
 	for _, p := range pods {
 		said := a.probes[p.UID]
 		if !said.ClaimsLeadership() || said.MemberID != p.MemberID || a.etcd.ReadLate {
 			continue
 		}
-		key := memberTerm{p.MemberID, p.ContainerID, said.Term}
+		key := memberProcessInTerm{p.MemberID, p.ContainerID, said.Term}
 		check := mem.leaderChecks[key]
 		if check.result == state.VotersUnknown && c.Now.Sub(check.last) >= min(check.last.Sub(check.first), time.Hour) {
-			check = check.addResult(c.Now, compareVoters(ctx, clients[p.UID]))
+			check = check.addResult(c.Now, compareRaftVotersWithMemberList(ctx, clients[p.UID]))
 		}
 		kept[key] = check
 		if check.result != state.VotersUnknown {
@@ -74,9 +76,10 @@ func (o *Observer) askLeaders(ctx context.Context, c *state.Cluster, a *answers,
 	mem.leaderChecks = kept
 }
 
-// compareVoters compares the peers in a leader's raft state with its member list. Invariant: a membership change in
-// flight is not taken for a forgotten one, because the linearizable lists before and after it differ.
-func compareVoters(ctx context.Context, leader etcd.Client) state.RaftVoters {
+// compareRaftVotersWithMemberList compares the peers in a leader's raft state with its member list. Invariant: a
+// membership change in flight is not taken for a forgotten one, because the linearizable lists before and after it
+// differ.
+func compareRaftVotersWithMemberList(ctx context.Context, leader etcd.Client) state.RaftVoters {
 	ctx, cancel := context.WithTimeout(ctx, 2*promptTime)
 	defer cancel()
 	before, beforeErr := leader.Members(ctx)
@@ -93,9 +96,9 @@ func compareVoters(ctx context.Context, leader etcd.Client) state.RaftVoters {
 	}
 }
 
-// leadsMinority reports whether the listed majority does not follow the leader, and may never have. Its linearizable
+// isMinorityLeader reports whether the listed majority does not follow the leader, and may never have. Its linearizable
 // reads then prove no quorum, and its member list may be outdated.
-func (a *answers) leadsMinority(leader uint64) bool {
+func (a *etcdResponses) isMinorityLeader(leader uint64) bool {
 	followers, voters, most := map[uint64]int{}, 0, 0
 	for _, m := range a.list {
 		if !m.Learner {
@@ -112,16 +115,16 @@ func (a *answers) leadsMinority(leader uint64) bool {
 	return followers[leader] < majority && (a.raftVoters[leader] == state.VotersStale || most >= majority)
 }
 
-// detectStaleVoters finds members whose raft state has an outdated list of voters. It judges by their behavior, for the
-// cases that a leader's raft status cannot show.
-func (o *Observer) detectStaleVoters(ctx context.Context, c *state.Cluster) {
-	mem, kept := o.memoryOf(c), votersChecks{}
+// detectOutdatedRaftVoterLists finds members whose raft state has an outdated list of voters. It judges by their
+// behavior, for the cases that a leader's raft status cannot show.
+func (o *Observer) detectOutdatedRaftVoterLists(ctx context.Context, c *state.Cluster) {
+	mem, kept := o.memoryOf(c), raftVotersChecks{}
 	for i := range c.Members {
 		m := &c.Members[i]
-		if m.HasStaleVoters() || !o.hasSymptom(ctx, c, m) {
+		if m.HasStaleVoters() || !o.showsOutdatedVoterList(ctx, c, m) {
 			continue
 		}
-		key := memberTerm{m.ID, m.Pod.ContainerID, m.Probe.Term}
+		key := memberProcessInTerm{m.ID, m.Pod.ContainerID, m.Probe.Term}
 		check := mem.symptoms[key].addResult(c.Now, state.VotersSuspect)
 		if check.count >= symptomChecks && c.Now.Sub(check.first) >= symptomTime {
 			check.result = state.VotersStale
@@ -135,10 +138,10 @@ func (o *Observer) detectStaleVoters(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// hasSymptom reports whether the member serves as a second leader, or follows a leader that its raft does not know.
-// Raft takes entries from such a leader, but drops its answers to reads (raft/node.go, run). Invariant: a member whose
-// disk or network hangs has neither symptom, because it cannot apply an entry of its own in time.
-func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Member) bool {
+// showsOutdatedVoterList reports whether the member serves as a second leader, or follows a leader that its raft does
+// not know. Raft takes entries from such a leader, but drops its answers to reads (raft/node.go, run). Invariant: a
+// member whose disk or network hangs has neither symptom, because it cannot apply an entry of its own in time.
+func (o *Observer) showsOutdatedVoterList(ctx context.Context, c *state.Cluster, m *state.Member) bool {
 	if c.Etcd.Leader == 0 || c.Etcd.Leader == m.ID || !c.Answers(*m) || (!m.Probe.Stalled && !m.Probe.ClaimsLeadership()) {
 		return false
 	}

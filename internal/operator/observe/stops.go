@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// NotePod records whether a member's etcd has exited cleanly, and must be called for every Pod event. The kubelet
+// RecordPodExit records whether a member's etcd has exited cleanly, and must be called for every Pod event. The kubelet
 // deletes a Pod right after it reports the exit code, so a reconcile would rarely see that. A stop that was missed
 // counts as a crash.
-func (o *Observer) NotePod(pod *corev1.Pod) {
+func (o *Observer) RecordPodExit(pod *corev1.Pod) {
 	switch mem := o.clusters.Of(pod.Namespace + "/" + pod.Labels[metadata.LabelCluster]); {
 	case mem == nil:
 	case member.StoppedCleanly(pod):
@@ -21,7 +21,7 @@ func (o *Observer) NotePod(pod *corev1.Pod) {
 	}
 }
 
-func (o *Observer) recallStops(c *state.Cluster) {
+func (o *Observer) addCleanExits(c *state.Cluster) {
 	for i := range c.Members {
 		c.Members[i].CleanStop = o.memoryOf(c).cleanStops.Of(c.Members[i].Name)
 	}

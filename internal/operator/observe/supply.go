@@ -18,9 +18,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readSupplies finds out where new volumes come from, while the cluster needs one or may need a recovery.
-func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	lacking := awaitedVolumes(c, reasons.LacksVolume)
+// readVolumeSupplies finds out whether new volumes are provisioned dynamically or come from existing PersistentVolumes,
+// while the cluster needs one or may need a recovery.
+func (o *Observer) readVolumeSupplies(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	lacking := volumesOfUnscheduledPods(c, reasons.LacksVolume)
 	unlaunched := func(m state.Member) bool { return m.Pod == nil && !m.RecordedStarted() }
 	down := c.Formed() && !c.Etcd.Serving && !c.Hibernated()
 	if c.Ephemeral() || (!down && len(c.Members) > 0 && len(lacking) == 0 && !slices.ContainsFunc(c.Members, unlaunched)) {
@@ -32,18 +33,19 @@ func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *st
 	}
 	c.Supplies = map[string]state.Supply{}
 	for _, class := range slices.Compact(classes) {
-		supply, err := o.readSupply(ctx, reader, c, class)
+		supply, err := o.readVolumeSupply(ctx, reader, c, class)
 		if err != nil && !apierrors.IsForbidden(err) { // the role of an earlier release has no StorageClasses
 			return err
 		}
 		c.Supplies[class] = supply
 	}
-	return markNoneFree(ctx, cmp.Or(o.Cache, reader), c, lacking)
+	return markPVCsWithoutFreePV(ctx, cmp.Or(o.Cache, reader), c, lacking)
 }
 
-// markNoneFree marks the PVCs for which an administrator must add or free a PersistentVolume. The scheduler first
-// reserves a volume, and the PVC and the Pod show that only later. No one must be advised to delete data in between.
-func markNoneFree(ctx context.Context, reader client.Reader, c *state.Cluster, lacking []*state.Volume) error {
+// markPVCsWithoutFreePV marks the PVCs for which an administrator must add or free a PersistentVolume. The scheduler
+// first reserves a volume, and the PVC and the Pod show that only later. No one must be advised to delete data in
+// between.
+func markPVCsWithoutFreePV(ctx context.Context, reader client.Reader, c *state.Cluster, lacking []*state.Volume) error {
 	for _, v := range lacking {
 		if s := c.Supplies[v.ActualStorageClass]; !s.Static || (s.CountFitting(v.Request) > 0 && len(s.Released) == 0) {
 			continue
@@ -59,7 +61,7 @@ func markNoneFree(ctx context.Context, reader client.Reader, c *state.Cluster, l
 	return nil
 }
 
-func (o *Observer) readSupply(
+func (o *Observer) readVolumeSupply(
 	ctx context.Context, reader client.Reader, c *state.Cluster, class string,
 ) (state.Supply, error) {
 	unbound, static, err := diagnosis.Reader{Live: o.Live}.UnboundPVs(ctx, cmp.Or(o.Cache, reader), class)
@@ -72,20 +74,22 @@ func (o *Observer) readSupply(
 	}
 	s := state.Supply{Static: static, Classless: len(unbound) > 0 && unbound[0].Spec.StorageClassName == ""}
 	for _, pv := range unbound {
-		u := state.UnboundPV{Name: pv.Name, Capacity: pv.Spec.Capacity.Storage().Value(), PV: state.PV{Path: pathOf(pv)}}
+		u := state.UnboundPV{
+			Name: pv.Name, Capacity: pv.Spec.Capacity.Storage().Value(), PV: state.PV{Path: localVolumePath(pv)},
+		}
 		switch {
-		case findHosts(pv, nodes, &u.PV) != nil: // the scheduler cannot use it either
+		case findNodesForVolume(pv, nodes, &u.PV) != nil: // the scheduler cannot use it either
 		case pv.Spec.ClaimRef == nil:
 			s.Available = append(s.Available, u)
-		case releasedBy(c, pv):
+		case isReleasedByMemberPVC(c, pv):
 			s.Released = append(s.Released, u)
 		}
 	}
 	return s, nil
 }
 
-// releasedBy reports whether the volume's last PVC was a member's, and only an administrator can free it.
-func releasedBy(c *state.Cluster, pv *corev1.PersistentVolume) bool {
+// isReleasedByMemberPVC reports whether the volume's last PVC was a member's, and only an administrator can free it.
+func isReleasedByMemberPVC(c *state.Cluster, pv *corev1.PersistentVolume) bool {
 	ref := pv.Spec.ClaimRef
 	_, ofMember := metadata.ParseVolumeName(c.Object.Name, ref.Name)
 	return pv.Status.Phase == corev1.VolumeReleased &&
@@ -93,7 +97,7 @@ func releasedBy(c *state.Cluster, pv *corev1.PersistentVolume) bool {
 		ref.Namespace == c.Object.Namespace && ofMember
 }
 
-func pathOf(pv *corev1.PersistentVolume) string {
+func localVolumePath(pv *corev1.PersistentVolume) string {
 	if pv.Spec.Local == nil {
 		return ""
 	}

@@ -21,7 +21,7 @@ func TestMarkNoneFree_NotWhileAVolumeIsBeingBound(t *testing.T) {
 	}
 	chosen := &state.Volume{UID: "chosen", ActualStorageClass: "local"}
 	other := &state.Volume{UID: "other", ActualStorageClass: "local"}
-	if err := markNoneFree(t.Context(), api, c, []*state.Volume{chosen, other}); err != nil || chosen.NoneFree || !other.NoneFree {
+	if err := markPVCsWithoutFreePV(t.Context(), api, c, []*state.Volume{chosen, other}); err != nil || chosen.NoneFree || !other.NoneFree {
 		t.Errorf("NoneFree is %t for the PVC that gets the volume, and %t for the other (%v)", chosen.NoneFree, other.NoneFree, err)
 	}
 }

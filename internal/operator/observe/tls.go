@@ -18,7 +18,7 @@ import (
 
 // readTLS describes the certificates of the cluster, and gives the operator's own certificate to its etcd clients. The
 // observation holds no private key.
-func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.Cluster, found objects) error {
+func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.Cluster, found podsAndVolumes) error {
 	if !metadata.WantsTLS(c.Object) {
 		return nil
 	}
@@ -37,12 +37,12 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 		Damaged:      map[string]string{},
 	}
 	t.Peer, t.Client = observeCA(c, secrets, state.PeerSide), observeCA(c, secrets, state.ClientSide)
-	if err := readTrusts(ctx, reader, c, t); err != nil {
+	if err := readTrustBundles(ctx, reader, c, t); err != nil {
 		return err
 	}
 	for _, name := range state.CertificateNames() {
 		t.Certificates[name] = describeCertificate(c, secrets, name,
-			certs.CertificateRequest(c.Object, name, addresses, highestSlot(found)))
+			certs.CertificateRequest(c.Object, name, addresses, highestMemberOrdinal(found)))
 	}
 	if o.Users != nil && (t.Client.Next != nil || t.Client.Previous != nil) {
 		if t.Users, err = o.Users(ctx, c.Object); err != nil {
@@ -51,13 +51,13 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 	}
 	c.TLS = t
 	o.rememberCertificates(c, secrets)
-	o.useCertificates(c, secrets)
+	o.setEtcdClientCertificates(c, secrets)
 	return nil
 }
 
-// setTrust decides which CAs the members must trust, and whether they check each other's names. That depends on their
-// current settings.
-func setTrust(c *state.Cluster) {
+// setWantedTrustBundle decides which CAs the members must trust, and whether they check each other's names. That
+// depends on their current settings.
+func setWantedTrustBundle(c *state.Cluster) {
 	if t := c.TLS; t != nil {
 		t.AnyPeerName = certs.AcceptsAnyPeerName(c)
 		t.Trust = certs.WantedTrust(c.Object, t.Peer, t.Client, t.AnyPeerName)
@@ -71,7 +71,7 @@ type secretsByName map[string]*corev1.Secret
 // getOwned returns the named Secret; nil if it is missing, foreign or being deleted. Those problems are reported
 // elsewhere.
 func (s secretsByName) getOwned(c *state.Cluster, name string) *corev1.Secret {
-	if found := s[name]; found != nil && whyUnreliable(c, found) == "" {
+	if found := s[name]; found != nil && whyForeignOrTerminating(c, found) == "" {
 		return found
 	}
 	return nil
@@ -126,9 +126,9 @@ func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.C
 	}
 	a, err := certs.ParseCA(s)
 	switch {
-	case whyUnreliable(c, s) != "":
+	case whyForeignOrTerminating(c, s) != "":
 		return state.CAState{
-			Exists: true, Problem: whyUnreliable(c, s),
+			Exists: true, Problem: whyForeignOrTerminating(c, s),
 			Foreign: hasOtherController(c, s), Terminating: s.DeletionTimestamp != nil,
 		}
 	case err != nil:
@@ -137,9 +137,9 @@ func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.C
 	return a
 }
 
-// whyUnreliable says why the object cannot be relied on: another object controls it, or it is being deleted. It is
-// empty otherwise. An object without a controller was left by a predecessor, and is fine.
-func whyUnreliable(c *state.Cluster, obj client.Object) string {
+// whyForeignOrTerminating says why the object cannot be relied on: another object controls it, or it is being deleted.
+// It is empty otherwise. An object without a controller was left by a predecessor, and is fine.
+func whyForeignOrTerminating(c *state.Cluster, obj client.Object) string {
 	switch {
 	case hasOtherController(c, obj):
 		return certs.BelongsToOther
@@ -155,7 +155,7 @@ func hasOtherController(c *state.Cluster, obj client.Object) bool {
 	return owner != nil && owner.UID != c.Object.UID
 }
 
-func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *state.TLS) error {
+func readTrustBundles(ctx context.Context, reader client.Reader, c *state.Cluster, t *state.TLS) error {
 	var list corev1.ConfigMapList
 	if err := reader.List(ctx, &list, client.InNamespace(c.Object.Namespace), client.MatchingLabels{
 		metadata.LabelCluster: c.Object.Name, metadata.ComponentLabel: metadata.ComponentTrust,
@@ -166,7 +166,7 @@ func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *
 		cm := &list.Items[i]
 		trust, err := certs.ParseTrust(c.Object.Name, cm)
 		switch {
-		case whyUnreliable(c, cm) != "":
+		case whyForeignOrTerminating(c, cm) != "":
 		case err != nil:
 			t.Damaged[cm.Name] = cm.ResourceVersion
 		default:
@@ -192,8 +192,8 @@ func describeCertificate(
 	}
 	pair, cert, bundle, err := certs.CertificateIn(s)
 	switch {
-	case whyUnreliable(c, s) != "":
-		out.Problem, out.Foreign = whyUnreliable(c, s), hasOtherController(c, s)
+	case whyForeignOrTerminating(c, s) != "":
+		out.Problem, out.Foreign = whyForeignOrTerminating(c, s), hasOtherController(c, s)
 		return out
 	case err != nil:
 		out.Problem = err.Error()
@@ -218,7 +218,7 @@ func describeCertificate(
 	return out
 }
 
-func highestSlot(found objects) int {
+func highestMemberOrdinal(found podsAndVolumes) int {
 	highest := 0
 	for _, p := range found.pods {
 		highest = max(highest, p.Slot)
@@ -229,9 +229,10 @@ func highestSlot(found objects) int {
 	return highest
 }
 
-// useCertificates gives the etcd clients the operator's certificate, and the CAs that must have issued the members'
-// certificates. Damaged certificates are reported elsewhere, and the clients keep using the previous certificates.
-func (o *Observer) useCertificates(c *state.Cluster, secrets secretsByName) {
+// setEtcdClientCertificates gives the etcd clients the operator's certificate, and the CAs that must have issued the
+// members' certificates. Damaged certificates are reported elsewhere, and the clients keep using the previous
+// certificates.
+func (o *Observer) setEtcdClientCertificates(c *state.Cluster, secrets secretsByName) {
 	cluster := clusterKey(c)
 	read := func(name state.CertificateName) (tls.Certificate, pki.Bundle, bool) {
 		s := secrets.getOwned(c, certs.CertificateSecretName(c.Object.Name, name))

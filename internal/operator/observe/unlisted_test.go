@@ -42,7 +42,7 @@ func TestLookForUnlisted_PVCWithoutLabel(t *testing.T) {
 			c.Latch.Launched = []uint64{c.Members[0].ID, c.Members[1].ID, c.Members[2].ID}
 			c.Members = []state.Member{c.Members[0], c.Members[2]}
 			c.Etcd.Listed = test.listed
-			if err := (&Observer{Live: kubetest.New(t, test.claim)}).findUnlabeled(t.Context(), c); err != nil {
+			if err := (&Observer{Live: kubetest.New(t, test.claim)}).findUnlabeledPVCs(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
 			if got := c.HasForeignObject("PersistentVolumeClaim", test.claim.Name); got != test.found {

@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// askOwnLists asks the voters for their own member lists, which need no quorum.
-func (a *answers) askOwnLists(ctx context.Context, pods []state.Pod, clients map[types.UID]etcd.Client) {
+// askLocalMemberLists asks the voters for their own member lists, which need no quorum.
+func (a *etcdResponses) askLocalMemberLists(ctx context.Context, pods []state.Pod, clients map[types.UID]etcd.Client) {
 	lists := make([]etcd.MemberList, len(pods))
 	var wg sync.WaitGroup
 	for i, p := range pods {
@@ -31,10 +31,10 @@ func (a *answers) askOwnLists(ctx context.Context, pods []state.Pod, clients map
 	}
 }
 
-// addedByHand finds the voters that were added by hand while there is no linearizable list, perhaps because of them. A
-// member that restarts without a quorum answers nothing, so if no member returns a list, the voters that the status
-// reports still count.
-func addedByHand(c *state.Cluster, ownLists []etcd.Member) []state.UnmanagedMember {
+// votersAddedByHand finds the voters that were added by hand while there is no linearizable list, perhaps because of
+// them. A member that restarts without a quorum answers nothing, so if no member returns a list, the voters that the
+// status reports still count.
+func votersAddedByHand(c *state.Cluster, ownLists []etcd.Member) []state.UnmanagedMember {
 	if len(ownLists) == 0 {
 		return c.Remembered().UnmanagedVoters
 	}

@@ -100,7 +100,7 @@ func TestOOMKills_AreRemembered(t *testing.T) {
 	} {
 		c.Now, m.OOMKill = c.Now.Add(step.after), nil
 		step.change()
-		if kills = kills.recordKills(c); (m.OOMKill != nil) != step.want {
+		if kills = kills.recordOOMKills(c); (m.OOMKill != nil) != step.want {
 			t.Errorf("%s: the kill is %v, want one: %t", step.name, m.OOMKill, step.want)
 		}
 		var reported reasons.Problems
@@ -125,16 +125,16 @@ func TestAddedByHand_WithoutQuorum(t *testing.T) {
 		"a learner, which costs no quorum":       {etcd.Member{ID: 1, PeerURLs: foreign, Learner: true}, 0},
 		"an own member whose peer URL is edited": {etcd.Member{ID: c.Members[1].ID, PeerURLs: foreign}, 0},
 	} {
-		if got := addedByHand(c, []etcd.Member{row.listed, row.listed}); len(got) != row.want {
+		if got := votersAddedByHand(c, []etcd.Member{row.listed, row.listed}); len(got) != row.want {
 			t.Errorf("%s: %v, want %d", name, got, row.want)
 		}
 	}
 	added := state.UnmanagedMember{ID: 0xbeef, PeerURLs: foreign}
 	c.Object.Status.Waits = []v1alpha1.Wait{{Reason: v1alpha1.ReasonUnmanagedMember, Subject: new(state.EncodeUnmanaged([]state.UnmanagedMember{added}))}}
-	if got := addedByHand(c, nil); len(got) != 1 || got[0].String() != added.String() {
+	if got := votersAddedByHand(c, nil); len(got) != 1 || got[0].String() != added.String() {
 		t.Errorf("while no member answers: %v, want %v from the status", got, added)
 	}
-	if got := addedByHand(c, []etcd.Member{{ID: c.Members[0].ID}}); len(got) > 0 {
+	if got := votersAddedByHand(c, []etcd.Member{{ID: c.Members[0].ID}}); len(got) > 0 {
 		t.Errorf("%v, although a member's list no longer has it", got)
 	}
 }
