@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 )
@@ -55,6 +57,14 @@ func TestAdvice_FormerClassIsDeleted(t *testing.T) {
 			p.awaitClass()
 		})
 	}
+}
+
+func TestAdvice_PolicyRefusesFormerClass(t *testing.T) {
+	p := poolAtRest(t, zonal("abc"), 3, requireZones)
+	forbid(p.advised, "a PriorityClass is required", func(pod *corev1.Pod) bool { return pod.Spec.PriorityClassName == "" })
+	inTurn(nodeIsDeleted, userEdits(inPriorityClass("high")))(p)
+	p.follow(advice.Follows(t, reasons.PriorityClassHeld.Action), func(string) { nodeIsAdded(p) })
+	p.awaitClass()
 }
 
 func TestAdvice_LaterDefaultClass(t *testing.T) {

@@ -178,6 +178,7 @@ func (a *adopter) rollBackSummary(revision int64) string {
 		fmt.Fprintf(&b, "  Starts:    StatefulSet %s, with its Services\n", set.Name)
 	} else {
 		fmt.Fprintf(&b, "  Starts:    nothing. When this command tells you to, start the old members\n")
+		fmt.Fprintf(&b, "  Needs:     their old volumes. Without them, they start empty and accept writes\n")
 	}
 	fmt.Fprintf(&b, "  Stops:     %s, for good, once the source responds with its data. Its volumes are kept\n", c.Name)
 	fmt.Fprintf(&b, "  Meanwhile: new connections may reach the fenced source, which has old data and rejects writes\n")
