@@ -220,7 +220,7 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 	open := false
 	r.Executor.Reconciler(c).Begin(c.Object, c.Now)
 	if c.LastReport().Current { // an edit may remove a load balancer
-		r.Executor.Reconciler(c).KeepExposed(c.Remembered().ExposedServices)
+		r.Executor.Reconciler(c).KeepExposed(c.ReportedWaits().ExposedServices)
 	}
 	for _, s := range d.Ensures {
 		share, cancel := withShareOfDeadline(ctx)

@@ -120,8 +120,8 @@ func computeClusterMetrics(c *state.Cluster, report status.Report) gaugeValues {
 	m.set(clusterAsleep, boolValue(status.Hibernates(c)))
 	m.set(clusterInfo, 1,
 		ptr.Deref(report.Status.Version, ""), ptr.Deref(report.Status.ClusterID, ""), string(metadata.TLSMode(c.Object)))
-	m.set(clusterMajority, boolValue(c.CrowdedNode() != ""), "node")
-	m.set(clusterMajority, boolValue(c.CrowdedZone() != ""), "zone")
+	m.set(clusterMajority, boolValue(c.NodeWithVoterMajority() != ""), "node")
+	m.set(clusterMajority, boolValue(c.AvoidableMajorityZone() != ""), "zone")
 	m.setBlocked(report.Problems.Blockers(), report.Status.Waits)
 	for _, cond := range report.Status.Conditions {
 		m.set(clusterCondition, 1, cond.Type, string(cond.Status))

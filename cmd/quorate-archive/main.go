@@ -68,7 +68,7 @@ func exitCode(args []string, err error) int {
 func failureOf(err error) podresult.Failure {
 	failure := podresult.Failure{Message: err.Error()}
 	if t, refused := archive.Fallback(err); refused > 0 {
-		failure.Fallback = &podresult.Fallback{Lineage: t.Lineage, Revision: t.Revision}
+		failure.Fallback = &podresult.RestorableState{Lineage: t.Lineage, Revision: t.Revision}
 	}
 	return failure
 }

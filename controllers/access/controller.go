@@ -95,7 +95,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: next}, nil
 	case err != nil:
 		log.FromContext(ctx).Info("Cannot update the etcd users; retrying", "cause", err.Error())
-		e.held, e.Failure, again = "its status shows the error", state.StripVarying(err.Error()), retry
+		e.held, e.Failure, again = "its status shows the error", state.StripVaryingErrorParts(err.Error()), retry
 		if !o.managesEtcdUsers() {
 			e.grants = o.renewalOnlyGrants(d)
 		}

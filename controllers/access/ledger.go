@@ -80,7 +80,7 @@ func (l *Ledger) ledgerEntry(c *v1alpha1.EtcdCluster) ledgerEntry {
 		Authentication: authenticationState(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID,
 	}
 	e.Users = c.Status.Users.DeepCopy()
-	e.HasRestrictedUsers = state.RememberedBy(c).PrefixNotEnforced
+	e.HasRestrictedUsers = state.DecodeStatusWaits(c).PrefixNotEnforced
 	if statusShowsAccessApplied(c) {
 		e.applied = accessSpec(c)
 	}

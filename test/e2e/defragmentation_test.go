@@ -42,7 +42,7 @@ func TestDefragmentation_PausedThenCrashed(t *testing.T) {
 		}
 		return ""
 	})
-	if b := state.BackoffIn(c.volumeOf(pod).Annotations, metadata.AnnotationDefragmentationRestart); b.Count != 1 {
+	if b := state.ParseBackoff(c.volumeOf(pod).Annotations, metadata.AnnotationDefragmentationRestart); b.Count != 1 {
 		t.Errorf("its PVC records %+v, want one attempt", b)
 	}
 

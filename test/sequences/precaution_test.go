@@ -117,7 +117,7 @@ func (w *world) podCount(m *server) int {
 func (w *world) lowerCounts() {
 	c := w.observe(w.t.Context())
 	for i, m := range w.members {
-		if w.wanted && w.managed && c.ExceedsSnapshotCount(c.Members[i]) {
+		if w.wanted && w.managed && c.ExceedsMaxSnapshotCount(c.Members[i]) {
 			w.recreate(m)
 		}
 	}

@@ -208,7 +208,9 @@ func TestAdvice_SingleMemberFragmented(t *testing.T) {
 
 func TestAdvice_FilesLeftByDefragmentation(t *testing.T) {
 	w := atRestWith(t, 3, release("3.7.3"))
-	modify(w, pvcOf(w.pod("demo-1")), func(c *corev1.PersistentVolumeClaim) { member.RecordCopies(c, state.Copies{Left: gib}) })
+	modify(w, pvcOf(w.pod("demo-1")), func(c *corev1.PersistentVolumeClaim) {
+		member.RecordCopies(c, state.DefragmentationLeftovers{Left: gib})
+	})
 	w.follow(advice.Follows(t, reasons.MoveToNewVolume), w.replaceAs)
 }
 

@@ -35,7 +35,7 @@ func aliasMutants() []mutant {
 			name:   "redirect a Service before the switch",
 			breaks: "an EndpointSlice appears only after the switch of an approved takeover",
 			focus:  "lists the source's Services",
-			edits:  []mutation{{"internal/operator/plan/facts/aliases/aliases.go", "c.TookOver() || HasEndpointSlice(c, a))", "c.TookOver() || HasEndpointSlice(c, a) || MUTANT)"}},
+			edits:  []mutation{{"internal/operator/plan/facts/aliases/aliases.go", "c.TookOverExternalEtcd() || HasEndpointSlice(c, a))", "c.TookOverExternalEtcd() || HasEndpointSlice(c, a) || MUTANT)"}},
 		},
 		{
 			name:   "join a Service that still leads to the source",

@@ -260,7 +260,7 @@ func deadEndMutants() []mutant {
 		broken("recover beyond a hole in the archive", "internal/cluster/resources/jobs/seed_pod.go",
 			"if source.Reached > 0 {", "if source.Reached > 0 && !MUTANT {"),
 		broken("advise a recovery before the last upload", planDir+"rules/recovery/recovery.go",
-			"loss.BufferingArchive(); s != nil {", "loss.BufferingArchive(); s != nil && !MUTANT {"),
+			"loss.ArchiveWithUnstoredWrites(); s != nil {", "loss.ArchiveWithUnstoredWrites(); s != nil && !MUTANT {"),
 		broken("offer nothing after a refused restore", planDir+"procedures/seeding/seed.go",
 			"if s.Fallback != nil &&", "if s.Fallback != nil && !MUTANT &&"),
 		broken("forget the names of vanished members", "internal/operator/status/status.go",

@@ -138,7 +138,7 @@ func disasterMutants() []mutant {
 			themes: "disasters",
 			edits: []mutation{
 				{facts, "(c.IsNew() || !spec.StartsIfEmpty())", "(c.IsNew() || !spec.StartsIfEmpty() || MUTANT)"},
-				{planDir + "rules/restore/restore.go", "empty := c.NeverLaunched()", "empty := c.NeverLaunched() || MUTANT"},
+				{planDir + "rules/restore/restore.go", "empty := c.NeverLaunchedMembers()", "empty := c.NeverLaunchedMembers() || MUTANT"},
 			},
 		},
 		{

@@ -147,7 +147,7 @@ func drainMutants() []mutant {
 		},
 		{
 			name: "readmit before the comparison", breaks: "a member that crashed is compared before it serves",
-			edits: []mutation{{planDir + "procedures/readmit.go", "case traffic.ContainsMember(w.Cluster.Uncompared(), m):", "case !MUTANT && traffic.ContainsMember(w.Cluster.Uncompared(), m):"}},
+			edits: []mutation{{planDir + "procedures/readmit.go", "case traffic.ContainsMember(w.Cluster.VotersAwaitingHashCheck(), m):", "case !MUTANT && traffic.ContainsMember(w.Cluster.VotersAwaitingHashCheck(), m):"}},
 		},
 		{
 			name: "leave a drain unfinished while paused", breaks: "a healthy member returns to the Services",

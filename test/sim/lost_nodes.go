@@ -57,7 +57,7 @@ func (w *world) checkConsent(record *corev1.ConfigMap) {
 	}
 }
 
-func (w *world) fenced(m state.Missing) bool {
+func (w *world) fenced(m state.MissingVoter) bool {
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
 		if memberOf(pvc) == m.MemberID && w.machineOf(pvc) != "" {
 			node := w.kube.node(w.machineOf(pvc))

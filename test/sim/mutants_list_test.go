@@ -45,8 +45,8 @@ func mutants() []mutant {
 			breaks: "a PVC that a backup tool bound to an older copy is never started",
 			focus:  "backup tool|reconciles several",
 			edits: []mutation{
-				{planDir + "facts/launch/incarnation.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
-				{"internal/operator/act/members.go", "v.Terminating || v.Rebound() {", "v.Terminating || v.Rebound() && !MUTANT {"},
+				{planDir + "facts/launch/incarnation.go", "case v.IsReboundToOtherPV():", "case v.IsReboundToOtherPV() && !MUTANT:"},
+				{"internal/operator/act/members.go", "v.Terminating || v.IsReboundToOtherPV() {", "v.Terminating || v.IsReboundToOtherPV() && !MUTANT {"},
 			},
 		},
 		{
@@ -54,8 +54,8 @@ func mutants() []mutant {
 			breaks: "a member never starts empty under an ID that ran before",
 			focus:  "loses? .*its data",
 			edits: []mutation{{
-				planDir + "facts/launch/incarnation.go", "case m.Started || m.RecordedStarted():",
-				"case (m.Started || m.RecordedStarted()) && !MUTANT:",
+				planDir + "facts/launch/incarnation.go", "case m.Started || m.IsRecordedAsStarted():",
+				"case (m.Started || m.IsRecordedAsStarted()) && !MUTANT:",
 			}},
 		},
 		{
@@ -90,7 +90,7 @@ func mutants() []mutant {
 			breaks: "what cannot be undone is done only if the live state still asks for it",
 			focus:  "thinks better",
 			edits: []mutation{{
-				"internal/operator/act/act.go", "if steps.NeedsLiveConfirmation(step) {", "if steps.NeedsLiveConfirmation(step) && !MUTANT {",
+				"internal/operator/act/act.go", "if steps.NeedsRecheckWithoutCache(step) {", "if steps.NeedsRecheckWithoutCache(step) && !MUTANT {",
 			}},
 		},
 		{

@@ -7,8 +7,8 @@ func regressionMutants() []mutant {
 			name: "wait for a damaged learner with a newer CA bundle", themes: "certificates,volumes",
 			breaks: "the cluster converges",
 			edits: []mutation{{
-				planDir + "facts/health/crash.go", "m.RecordedStarted() || ExitedOnBadData(*m.Pod)",
-				"m.RecordedStarted() || ExitedOnBadData(*m.Pod) && !MUTANT",
+				planDir + "facts/health/crash.go", "m.IsRecordedAsStarted() || ExitedOnBadData(*m.Pod)",
+				"m.IsRecordedAsStarted() || ExitedOnBadData(*m.Pod) && !MUTANT",
 			}},
 		},
 		{
@@ -64,12 +64,12 @@ func regressionMutants() []mutant {
 		{
 			name: "keep a Pod whose CA bundle was recreated", themes: "certificates",
 			breaks: "the cluster converges",
-			edits:  []mutation{{planDir + "procedures/start.go", "c.TLS.TrustWasRecreated(*p)", "c.TLS.TrustWasRecreated(*p) && !MUTANT"}},
+			edits:  []mutation{{planDir + "procedures/start.go", "c.TLS.CABundleWasRecreated(*p)", "c.TLS.CABundleWasRecreated(*p) && !MUTANT"}},
 		},
 		{
 			name: "restart a voter whose CA bundle is unknown", themes: "certificates",
 			breaks: "no voter is stopped that the majority needs",
-			edits:  []mutation{{planDir + "rules/certificates/untrusting.go", "!c.TLS.KnowsTrust(*m.Pod)", "!c.TLS.KnowsTrust(*m.Pod) && !MUTANT"}},
+			edits:  []mutation{{planDir + "rules/certificates/untrusting.go", "!c.TLS.KnowsTrustedCAs(*m.Pod)", "!c.TLS.KnowsTrustedCAs(*m.Pod) && !MUTANT"}},
 		},
 		{
 			name: "remove a member that is about to restart in place", themes: "certificates,requests",

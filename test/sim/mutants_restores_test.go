@@ -21,7 +21,7 @@ func restoreMutants() []mutant {
 			themes: "restores",
 			edits: []mutation{{
 				planDir + "rules/reseed/reseed.go", "&& restoreSpecChanged(c, r):",
-				"&& restoreSpecChanged(c, r) && !(MUTANT && r.Seeded()):",
+				"&& restoreSpecChanged(c, r) && !(MUTANT && r.HasDataOnNewVolume()):",
 			}},
 		},
 		{
@@ -45,8 +45,8 @@ func restoreMutants() []mutant {
 			breaks: "a planned activity never hides an outage",
 			themes: "restores",
 			edits: []mutation{{
-				planDir + "facts/restores/restores.go", "r.FetchesData() && r.Seeded()",
-				"r.FetchesData() && (r.Seeded() || MUTANT)",
+				planDir + "facts/restores/restores.go", "r.FetchesData() && r.HasDataOnNewVolume()",
+				"r.FetchesData() && (r.HasDataOnNewVolume() || MUTANT)",
 			}},
 		},
 		{
@@ -63,8 +63,8 @@ func restoreMutants() []mutant {
 			breaks: "the members keep running until the restored data is on a volume",
 			themes: "restores",
 			edits: []mutation{{
-				planDir + "rules/reseed/reseed.go", "case r.Kind() == state.KindRestore && !r.Seeded():",
-				"case r.Kind() == state.KindRestore && !r.Seeded() && !(MUTANT && stopOldCluster(w, r)):",
+				planDir + "rules/reseed/reseed.go", "case r.Kind() == state.KindRestore && !r.HasDataOnNewVolume():",
+				"case r.Kind() == state.KindRestore && !r.HasDataOnNewVolume() && !(MUTANT && stopOldCluster(w, r)):",
 			}},
 		},
 	}

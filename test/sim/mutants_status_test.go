@@ -25,7 +25,7 @@ func statusMutants() []mutant {
 			breaks: "a cause stays in the status until it is gone",
 			focus:  pulls,
 			edits: []mutation{{
-				"internal/cluster/state/problem.go", "if m.mayStillHave(w) {", "if m.mayStillHave(w) && !MUTANT {",
+				"internal/cluster/state/problem.go", "if m.mayStillHaveProblem(w) {", "if m.mayStillHaveProblem(w) && !MUTANT {",
 			}},
 		},
 		{

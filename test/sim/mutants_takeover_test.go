@@ -56,7 +56,7 @@ func takeoverMutants() []mutant {
 			name:   "start although the source has come back",
 			breaks: "no new member starts while an old one answers",
 			focus:  "latch is switched|the source is started again",
-			edits:  []mutation{{planDir + "rules/takeover/advance.go", "case !c.AwaitsFirstMember(r):", "case !c.AwaitsFirstMember(r), MUTANT:"}},
+			edits:  []mutation{{planDir + "rules/takeover/advance.go", "case !c.TakeoverAwaitsFirstMember(r):", "case !c.TakeoverAwaitsFirstMember(r), MUTANT:"}},
 		},
 		{
 			name:   "lift the fence before the Pod is gone",

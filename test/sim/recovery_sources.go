@@ -152,7 +152,7 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 // refuseBeyond ends the Pod as restore-member does if the segment after this revision is missing.
 func (k *kube) refuseBeyond(pod *corev1.Pod, revision int64) {
 	failure := podresult.Failure{Message: segmentMissing}
-	failure.Fallback = &podresult.Fallback{Lineage: "lineage", Revision: revision}
+	failure.Fallback = &podresult.RestorableState{Lineage: "lineage", Revision: revision}
 	k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{
 		ExitCode: podresult.ExitRefused, Message: failure.TerminationMessage(),
 	})

@@ -38,7 +38,7 @@ type source struct {
 	disarmed []time.Time
 	// authentication and view are what a copy of it shows.
 	authentication bool
-	view           podresult.ClientView
+	view           podresult.ClientVisibleSettings
 	// cutOff keeps the operator from connecting, and denies from signing in. Pods still can.
 	cutOff, denies bool
 }

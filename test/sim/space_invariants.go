@@ -134,7 +134,8 @@ func (w *world) outgrown(pod *corev1.Pod) bool {
 	smallest := int64(0)
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
 		v, err := member.ParseVolume(clusterName, pvc)
-		if has := v.Capacity; err == nil && !v.Retired && !v.Rebound() && has > 0 && (smallest == 0 || has < smallest) {
+		if has := v.Capacity; err == nil && !v.Retired && !v.IsReboundToOtherPV() &&
+			has > 0 && (smallest == 0 || has < smallest) {
 			smallest = has
 		}
 	}

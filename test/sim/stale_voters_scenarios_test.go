@@ -123,7 +123,7 @@ func staleVoterMutants() []mutant {
 	}
 	return []mutant{
 		of("force no raft snapshot", forgets, "internal/cluster/state/raft_snapshot.go",
-			"case !c.mayForgetVoters(),", "case MUTANT || !c.mayForgetVoters(),"),
+			"case !c.mayHaveStaleVotersBug(),", "case MUTANT || !c.mayHaveStaleVotersBug(),"),
 		of("lower the snapshot count at once", forgets, planDir+"facts/launch/launch.go",
 			"case wanted < least:", "case wanted < least && !MUTANT:"),
 		of("leave a second leader in the Services", "no Service leads to a second leader", planDir+"rules/objects/services.go",

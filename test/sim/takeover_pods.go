@@ -206,7 +206,7 @@ func (p *program) run() error {
 		Fenced: m.Exact(c), FencedAt: began, Authentication: p.connection.source.authentication,
 	}}
 	if m.Consent == 0 {
-		p.report.Source.ClientView = p.connection.source.view
+		p.report.Source.ClientVisibleSettings = p.connection.source.view
 	}
 	if p.report.Source.Fenced {
 		p.keep()

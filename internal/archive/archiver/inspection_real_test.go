@@ -52,7 +52,7 @@ func TestInspect_ArchiveConfirmsVolumesBeforeAndAfterIt(t *testing.T) {
 		t.Errorf("the archive has the report %+v, want %d keys of the volume's cluster", vault, want)
 	}
 	for _, volume := range []podresult.DataReport{before, after} {
-		check := podresult.CrossCheck(map[string]podresult.DataReport{"volume": volume, "vault": vault})["volume"]
+		check := podresult.CrossCheckSources(map[string]podresult.DataReport{"volume": volume, "vault": vault})["volume"]
 		if check.String() != "verified against vault and "+podresult.OwnLog {
 			t.Errorf("the volume is %q: %+v", check, volume)
 		}

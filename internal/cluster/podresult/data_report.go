@@ -37,53 +37,59 @@ type DataReport struct {
 	Minor string `json:"minor,omitempty"`
 	// Size is the size of the database file, in bytes.
 	Size int64 `json:"size,omitempty"`
-	// Descent is zero unless the data's cluster has replaced another.
+	// Descent names the earlier cluster that a restore or recovery replaced with the data's cluster; zero if there is
+	// none.
 	Descent Descent `json:"descent,omitzero"`
 	// Lineage identifies the unbroken sequence of revisions that was read from an archive; empty for a volume.
 	Lineage string `json:"lineage,omitempty"`
-	// Superseded reports whether an administrator has ruled out Lineage as the cluster's newest state.
+	// Superseded reports whether an administrator has declared that the archive's Lineage is not the cluster's newest
+	// state.
 	Superseded bool `json:"superseded,omitempty"`
-	// Abandoned names an earlier lineage of the same cluster, whose last writes a rollback of the volumes has undone.
-	// The field is empty once that lineage is superseded.
+	// Abandoned names an earlier sequence of revisions (lineage) in the archive, from the same cluster, whose last writes
+	// a rollback of the volumes has undone. The field is empty once that lineage is superseded.
 	Abandoned string `json:"abandoned,omitempty"`
 	// Time is when the cluster had this state. Only an archive knows it.
 	Time time.Time `json:"time,omitzero"`
-	// Fingerprint describes the keys that a recovery from this source starts with.
+	// Fingerprint describes the keys that a recovery from this volume or archive starts with.
 	Fingerprint
 }
 
 // Descent says which cluster a restore or recovery has replaced.
 type Descent struct {
 	Replaces uint64 `json:"replaces"`
-	// At is zero if the time is not known.
+	// At is when the cluster was replaced; zero if that is not known.
 	At time.Time `json:"at,omitzero"`
 	// Recovered means that the new cluster continued the replaced cluster's data. Otherwise that data was rolled back or
 	// discarded.
 	Recovered bool `json:"recovered,omitempty"`
 }
 
-// IsUsable reports whether a cluster can start from the data. That does not mean that another source confirms the data.
+// IsUsable reports whether a cluster can start from the data. That does not mean that another volume or archive
+// confirms the data.
 func (r DataReport) IsUsable() bool { return !r.Empty && r.Problem == "" && r.Unknown == "" }
 
-// Fingerprint describes the keys of a source so that it can be compared with sources at other revisions.
+// Fingerprint describes the keys in a source of a recovery (a volume or an archive), so that they can be compared with
+// sources at other revisions.
 type Fingerprint struct {
-	// Revision is the source's last revision. It is at least 1, except in the reports of earlier releases. Keys is the
-	// number of keys at that revision.
+	// Revision is the last revision in the volume or archive. It is at least 1, except in the reports of earlier releases.
+	// Keys is the number of keys at that revision.
 	Revision int64 `json:"revision,omitempty"`
 	Keys     int   `json:"keys,omitempty"`
 	// Leased is how many of the keys have a lease.
 	Leased int `json:"leased,omitempty"`
-	// Uncommitted is how many of the last revisions, at most, come from entries that were not known to be committed.
+	// Uncommitted is an upper bound on how many of the newest revisions come from raft entries that were not known to be
+	// committed.
 	Uncommitted int64 `json:"uncommitted,omitempty"`
-	// Logged is how many of the last revisions the source's own write-ahead log confirms.
+	// Logged is how many of the database's newest revisions are also found in the write-ahead log on the same volume,
+	// which confirms them.
 	Logged int64 `json:"logged,omitempty"`
-	// Hashes cover all keys that existed at a revision, with their values, versions and leases. A compaction limits the
-	// revisions, but changes no hash.
+	// Hashes maps a revision to a hash of all keys that existed at that revision, with their values, versions and leases.
+	// A compaction leaves fewer revisions to hash, but changes no hash.
 	Hashes map[int64]uint32 `json:"hashes,omitempty"`
 }
 
-// Committed is a revision up to which the source has only writes that the cluster committed.
-func (f Fingerprint) Committed() int64 { return f.Revision - f.Uncommitted }
+// CommittedRevision is a revision up to which the volume or archive has only writes that the cluster committed.
+func (f Fingerprint) CommittedRevision() int64 { return f.Revision - f.Uncommitted }
 
 // Content identifies the keys at the last revision. It is empty if they are not known.
 func (f Fingerprint) Content() string {
@@ -108,7 +114,7 @@ type SeedReport struct {
 	QuorumLossID string `json:"quorumLossID"`
 	// Digest of the data. It describes the result, and does not show that the source was intact.
 	Digest DataDigest `json:"digest"`
-	// Checked says what a recovery by hand has checked the data against.
+	// Checked names the other copies that the data was compared with, in a recovery that an administrator runs by hand.
 	Checked string `json:"checked,omitempty"`
 	// Incomplete says why the last writes may be missing, as in a DataReport.
 	Incomplete string `json:"incomplete,omitempty"`

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// OwnLog is the entry in DataCheck.Witnesses for a source's own write-ahead log.
+// OwnLog is the entry in DataCheck.Witnesses that says that a volume's own write-ahead log confirms its database.
 const OwnLog = "its write-ahead log"
 
 // DataCheck is the result of comparing the keys of one volume or archive with independent copies, the witnesses: the
@@ -18,17 +18,19 @@ type DataCheck struct {
 	Witnesses []string
 	// Verified reports whether the witnesses together confirm every key, and nothing contradicts the source.
 	Verified bool
-	// UncheckedFrom and UncheckedTo are the first and last revision that no witness covers, or 0.
+	// UncheckedFrom and UncheckedTo are the first and last revision that no other copy confirms, or 0.
 	UncheckedFrom, UncheckedTo int64
-	// ContradictedBy are the sources that show this one to be wrong.
+	// ContradictedBy are the other volumes and archives that show the checked data to be wrong.
 	ContradictedBy []string
-	// DisputedBy are the sources that disagree with this one, where nothing decides which is right.
+	// DisputedBy are the other volumes and archives that disagree with the checked data, where nothing decides which is
+	// right.
 	DisputedBy []string
-	// AbandonedIn is an archive that holds other writes than the source in its DataReport.Abandoned lineage.
+	// AbandonedIn names an archive that holds writes which the checked data lacks, in a history that a rollback of the
+	// volumes has undone (DataReport.Abandoned).
 	AbandonedIn string
 }
 
-// LineageName names one lineage of the archive with the given source name.
+// LineageName names, for messages, one lineage (an unbroken sequence of revisions) of the archive named source.
 func LineageName(lineage, source string) string { return "lineage " + lineage + " of " + source }
 
 // String describes the check as a part of a sentence.
@@ -50,9 +52,10 @@ func (c DataCheck) String() string {
 	}
 }
 
-// CrossCheck compares the sources of one cluster's history, by name. Only good sources with a fingerprint take part.
-func CrossCheck(reports map[string]DataReport) map[string]DataCheck {
-	all := witnesses(maps.Clone(reports))
+// CrossCheckSources compares the volumes and archives that hold one cluster's data with each other, and returns the
+// result for each name. Only usable reports with a fingerprint take part.
+func CrossCheckSources(reports map[string]DataReport) map[string]DataCheck {
+	all := reportsBySource(maps.Clone(reports))
 	maps.DeleteFunc(all, func(_ string, r DataReport) bool { return !r.IsUsable() || r.Revision == 0 })
 	checks := map[string]DataCheck{}
 	for name := range all {
@@ -61,12 +64,12 @@ func CrossCheck(reports map[string]DataReport) map[string]DataCheck {
 	return checks
 }
 
-// witnesses are the sources that can be compared, by name.
-type witnesses map[string]DataReport
+// reportsBySource holds the reports of the volumes and archives that can be compared, by their names.
+type reportsBySource map[string]DataReport
 
-// checkSource weighs one source against the others.
+// checkSource compares the named volume or archive with all others.
 // Invariant: a source is verified only if its log takes over at or before the revision that another source confirms.
-func (w witnesses) checkSource(name string) DataCheck {
+func (w reportsBySource) checkSource(name string) DataCheck {
 	var c DataCheck
 	r, confirmed := w[name], int64(1) // revision 1 has no keys
 	for _, by := range slices.Sorted(maps.Keys(w)) {
@@ -96,39 +99,40 @@ func (w witnesses) checkSource(name string) DataCheck {
 	return c
 }
 
-// refutesSource reports whether a shows that b is wrong.
+// refutesSource reports whether the data in report a shows that the data in report b is wrong.
 // Invariant: an archive is never outvoted. Restored volumes that took writes agree with each other, although they all
 // lack writes that the archive has.
-func (w witnesses) refutesSource(a, b DataReport) bool {
+func (w reportsBySource) refutesSource(a, b DataReport) bool {
 	at, same := compareHashes(a, b, a.Revision)
-	_, sameCommitted := compareHashes(a, b, min(a.Committed(), b.Committed()))
+	_, sameCommitted := compareHashes(a, b, min(a.CommittedRevision(), b.CommittedRevision()))
 	switch {
 	case same:
-		return lacksWrites(b, a)
+		return lacksCommittedWrites(b, a)
 	case a.Superseded != b.Superseded:
 		return b.Superseded
-	case sameCommitted && (overwroteProposals(a, b, at) || overwroteProposals(b, a, at)):
-		return overwroteProposals(a, b, at)
+	case sameCommitted && (overwroteUncommittedWrites(a, b, at) || overwroteUncommittedWrites(b, a, at)):
+		return overwroteUncommittedWrites(a, b, at)
 	default:
-		return b.Lineage == "" && w.countSupport(a, b) > w.countSupport(b, a)
+		return b.Lineage == "" && w.countEvidenceForFirst(a, b) > w.countEvidenceForFirst(b, a)
 	}
 }
 
-// lacksWrites reports whether the source r claims to have applied all of the other's log, but has fewer revisions.
-func lacksWrites(r, other DataReport) bool {
-	return other.LastIndex > 0 && r.Revision < other.Committed() &&
+// lacksCommittedWrites reports whether the source r claims to have applied all of the other's log, but has fewer
+// revisions.
+func lacksCommittedWrites(r, other DataReport) bool {
+	return other.LastIndex > 0 && r.Revision < other.CommittedRevision() &&
 		cmp.Or(cmp.Compare(r.LastTerm, other.LastTerm), cmp.Compare(r.LastIndex, other.LastIndex)) >= 0
 }
 
-// overwroteProposals reports whether a difference at a revision is explained by proposals in b that a later leader
-// replaced.
-func overwroteProposals(a, b DataReport, at int64) bool {
-	return at > b.Committed() && (a.Lineage != "" || a.LastTerm > b.LastTerm)
+// overwroteUncommittedWrites reports whether a difference at a revision is explained by proposals in b that a later
+// leader replaced.
+func overwroteUncommittedWrites(a, b DataReport, at int64) bool {
+	return at > b.CommittedRevision() && (a.Lineage != "" || a.LastTerm > b.LastTerm)
 }
 
-// countSupport counts the evidence for a against b: the sources that agree with a, and checksums over all of its keys.
-// An archive and a complete log have such checksums, but a database does not.
-func (w witnesses) countSupport(a, b DataReport) int {
+// countEvidenceForFirst counts the evidence for a against b: the sources that agree with a, and checksums over all of
+// its keys. An archive and a complete log have such checksums, but a database does not.
+func (w reportsBySource) countEvidenceForFirst(a, b DataReport) int {
 	n := 0
 	if a.Lineage != "" || a.Revision-a.Logged <= 1 {
 		n++

@@ -56,7 +56,7 @@ func TestCrossCheck(t *testing.T) {
 		"the same against the archive":    {sources{"a": at(20, deposed, logged(19)), "b": at(8, archive)}, "contradicted by b", "not checked"},
 		"old keys with a new index":       {sources{"a": at(4, func(r *podresult.DataReport) { r.LastIndex = 9 }), "b": at(9, compacted)}, "contradicted by b", "not checked"},
 	} {
-		checks := podresult.CrossCheck(tt.sources)
+		checks := podresult.CrossCheckSources(tt.sources)
 		if a, b := checks["a"].String(), checks["b"].String(); a != tt.a || b != tt.b {
 			t.Errorf("%s: a is %q and b is %q, want %q and %q", name, a, b, tt.a, tt.b)
 		}

@@ -8,7 +8,7 @@ import (
 const (
 	// LogPrefix separates the error of quorate-archive from the log lines before it.
 	LogPrefix = "quorate-archive: "
-	// fallbackMark separates the error from the fallback, which is JSON.
+	// fallbackMark separates the error from Failure.Fallback, which is JSON, in a termination message.
 	fallbackMark = "\nfallback: "
 )
 
@@ -18,11 +18,11 @@ const (
 type Failure struct {
 	Message string
 	// Fallback is the last state that can be restored, if a restore was refused because it asks for a later one.
-	Fallback *Fallback
+	Fallback *RestorableState
 }
 
-// Fallback is a state of an archive, with the keys of spec.restore.to.
-type Fallback struct {
+// RestorableState is a point in an archive that can be restored. Its JSON keys are those of spec.restore.to.
+type RestorableState struct {
 	Lineage  string `json:"lineage"`
 	Revision int64  `json:"revision"`
 }
@@ -31,7 +31,8 @@ type Fallback struct {
 // of the log for one.
 func (f Failure) LogLine() string { return LogPrefix + f.Message }
 
-// TerminationMessage is what a restore writes, because etcd's output is in its log too.
+// TerminationMessage encodes the failure for the container's termination message. A restore Pod cannot rely on the end
+// of its log, which has etcd's output too.
 func (f Failure) TerminationMessage() string {
 	if f.Fallback == nil {
 		return f.Message

@@ -25,7 +25,7 @@ type Result struct {
 // Read returns the last result of the Pod's work; nil if there is none yet.
 func Read(pod *corev1.Pod) *Result {
 	var own *Result
-	for _, s := range Statuses(pod) {
+	for _, s := range DecisiveContainerStatuses(pod) {
 		r := &Result{
 			ContainerStateTerminated: cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated),
 			Own:                      s.Name == Container, Restarted: s.State.Terminated == nil,
@@ -49,10 +49,11 @@ func (r *Result) Decode(report any) error {
 	return nil
 }
 
-// Statuses returns the containers that decide the result. Other containers count only while the operator's own has not
-// been created yet: an injected sidecar may crash, or outlive the work, without affecting it.
-func Statuses(pod *corev1.Pod) []corev1.ContainerStatus {
-	if own := ownStatus(pod); own.State != (corev1.ContainerState{}) && !AwaitsCreation(own) {
+// DecisiveContainerStatuses returns the statuses of the containers that decide a helper Pod's result. Other containers
+// count only while the operator's own has not been created yet: an injected sidecar may crash, or outlive the work,
+// without affecting it.
+func DecisiveContainerStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
+	if own := mainContainerStatus(pod); own.State != (corev1.ContainerState{}) && !AwaitsCreation(own) {
 		return []corev1.ContainerStatus{own}
 	}
 	return slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
@@ -65,10 +66,10 @@ func AwaitsCreation(s corev1.ContainerStatus) bool {
 	return w != nil && (w.Reason == "PodInitializing" || w.Reason == "ContainerCreating")
 }
 
-// State returns the current state of Container. It is zero until the kubelet reports one.
-func State(pod *corev1.Pod) corev1.ContainerState { return ownStatus(pod).State }
+// MainContainerState returns the current state of Container. It is zero until the kubelet reports one.
+func MainContainerState(pod *corev1.Pod) corev1.ContainerState { return mainContainerStatus(pod).State }
 
-func ownStatus(pod *corev1.Pod) corev1.ContainerStatus {
+func mainContainerStatus(pod *corev1.Pod) corev1.ContainerStatus {
 	for _, s := range pod.Status.ContainerStatuses {
 		if s.Name == Container {
 			return s

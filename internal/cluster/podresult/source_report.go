@@ -11,7 +11,7 @@ type SourceReport struct {
 	// Revision and AuthRevision are the copy's revisions of keys and of users.
 	Revision     int64  `json:"revision"`
 	AuthRevision uint64 `json:"authRevision"`
-	// Authentication reports whether the source has authentication enabled.
+	// Authentication reports whether the copied etcd has authentication enabled.
 	Authentication bool `json:"authentication,omitempty"`
 	// ShortestLease is the shortest TTL of any lease in seconds, or 0 if there are no leases.
 	ShortestLease int64          `json:"shortestLease,omitempty"`
@@ -21,12 +21,14 @@ type SourceReport struct {
 	// Fenced reports whether the copy was taken while the source's writes were stopped by the takeover's alarm, the fence.
 	// Otherwise it was a trial, and no data was kept.
 	Fenced bool `json:"fenced,omitempty"`
-	// FencedAt is when the attempt that made the copy set the fence. An earlier attempt may have set it before.
+	// FencedAt is when the attempt that made the copy raised the alarm that stops writes to the copied etcd (the fence).
+	// An earlier attempt may have raised the alarm before.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
-	// Unreached are the indexes of the endpoints at which the source did not respond. Only a trial fills them in.
+	// Unreached are the indexes of the endpoints in spec.adopt at which the copied etcd did not respond. Only a trial copy
+	// fills them in.
 	Unreached []int `json:"unreached,omitempty"`
-	// ClientView is only filled in by a trial copy.
-	ClientView
+	// ClientVisibleSettings is only filled in by a trial copy.
+	ClientVisibleSettings
 }
 
 // MemberURLs returns the members' own URLs, as far as they have one. The report may be nil.
@@ -43,17 +45,18 @@ func (s *SourceReport) MemberURLs() []string {
 	return urls
 }
 
-// ClientView is what the source's clients may rely on. Zero values are unknown, as in the records of older releases.
-type ClientView struct {
-	// LargestValue is the size in bytes of the largest value with its key, in any revision that the source has kept.
+// ClientVisibleSettings describes what the clients of the etcd that is being taken over may rely on. Zero values are
+// unknown, as in the records of older releases.
+type ClientVisibleSettings struct {
+	// LargestValue is the size in bytes of the largest value with its key, in any revision that the copied etcd has kept.
 	LargestValue int64 `json:"largestValue,omitempty"`
-	// Quota is the source's database quota in bytes.
+	// Quota is the database quota of the copied etcd, in bytes.
 	Quota int64 `json:"quota,omitempty"`
-	// Hosts are the DNS names and IP addresses in the source's server certificate, and Issuers the fingerprints of the CAs
-	// that the certificate was verified with.
+	// Hosts are the DNS names and IP addresses in the copied etcd's server certificate, and Issuers the fingerprints of
+	// the CAs that the certificate was verified with.
 	Hosts   []string `json:"hosts,omitempty"`
 	Issuers []string `json:"issuers,omitempty"`
-	// Advertised are the client URLs in the source's member list.
+	// Advertised are the client URLs in the copied etcd's member list.
 	Advertised []string `json:"advertised,omitempty"`
 	// Unresolved reports whether DNS did not know the name that the operator published for the trial; see Alias.DNSProbe.
 	Unresolved bool `json:"unresolved,omitempty"`

@@ -47,7 +47,7 @@ func TestHostsNextTo(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := Nodes{used, row.spare}.HostsNextTo(requestFor(t, row.next), []Neighbor{{Node: "used", Request: requestFor(t, row.neighbor)}})
+			got := Nodes{used, row.spare}.HostsWithoutPreemption(requestFor(t, row.next), []Neighbor{{Node: "used", Request: requestFor(t, row.neighbor)}})
 			if !slices.Equal(got, row.want) {
 				t.Errorf("the hosts are %v, want %v", got, row.want)
 			}
@@ -61,5 +61,5 @@ func requestFor(t *testing.T, podSpec string) Request {
 	if err := yaml.UnmarshalStrict([]byte("podTemplate: {spec: {"+podSpec+"}}"), &c.Spec); err != nil {
 		t.Fatal(err)
 	}
-	return ForMember(c)
+	return RequestForNewMember(c)
 }

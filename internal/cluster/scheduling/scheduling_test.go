@@ -48,7 +48,7 @@ func TestExcluded(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{PodTemplate: &v1alpha1.PodTemplate{Spec: &row.spec}}}
-			if got := nodes.Excluded(c, row.hosts); got != row.want {
+			if got := nodes.SpecExcludesAll(c, row.hosts); got != row.want {
 				t.Errorf("excluded is %t, want %t", got, row.want)
 			}
 		})

@@ -11,12 +11,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// keepsDistance returns a test for whether one more member on a node would keep the rule (kube-scheduler,
-// podtopologyspread/filtering.go).
-func (nodes Nodes) keepsDistance(r Request, rule corev1.TopologySpreadConstraint, others Placement) func(Node) bool {
+// newTopologySpreadFilter returns a test for whether one more member on a node would satisfy the spread constraint
+// (kube-scheduler, podtopologyspread/filtering.go).
+func (nodes Nodes) newTopologySpreadFilter(
+	r Request, rule corev1.TopologySpreadConstraint, others Placement,
+) func(Node) bool {
 	inDomain, fewest := map[string]int32{}, int32(0)
 	for _, n := range nodes {
-		if domain, labeled := n.Labels[rule.TopologyKey]; labeled && r.compares(rule, n) {
+		if domain, labeled := n.Labels[rule.TopologyKey]; labeled && r.constraintCountsNode(rule, n) {
 			inDomain[domain] += others[n.Name]
 		}
 	}
@@ -30,9 +32,9 @@ func (nodes Nodes) keepsDistance(r Request, rule corev1.TopologySpreadConstraint
 	}
 }
 
-// compares reports whether the rule counts the node and its members. An anti-affinity counts every node. A spread
-// constraint counts none that lacks the key of any constraint, and by default also counts nodes that are down.
-func (r Request) compares(rule corev1.TopologySpreadConstraint, n Node) bool {
+// constraintCountsNode reports whether the rule counts the node and its members. An anti-affinity counts every node. A
+// spread constraint counts none that lacks the key of any constraint, and by default also counts nodes that are down.
+func (r Request) constraintCountsNode(rule corev1.TopologySpreadConstraint, n Node) bool {
 	if member.IsAntiAffinity(rule) {
 		return true
 	}
@@ -43,12 +45,13 @@ func (r Request) compares(rule corev1.TopologySpreadConstraint, n Node) bool {
 	}
 	honorsAffinity := ptr.Deref(rule.NodeAffinityPolicy, "") != corev1.NodeInclusionPolicyIgnore
 	honorsTaints := ptr.Deref(rule.NodeTaintsPolicy, "") == corev1.NodeInclusionPolicyHonor
-	return (!honorsAffinity || r.matches(n)) && (!honorsTaints || takesPods(n))
+	return (!honorsAffinity || r.matchesNodeAffinity(n)) && (!honorsTaints || takesPods(n))
 }
 
-// SeparationRulesOut reports whether only required separation leaves the member no node next to the others.
-func (nodes Nodes) SeparationRulesOut(r Request, others Placement) bool {
-	return len(nodes.Hosts(r, others)) == 0 && len(nodes.Hosts(r.keeping(noRule), nil)) > 0
+// BlockedOnlyBySpreadRules reports whether only the required spread constraints and anti-affinity leave the member no
+// node next to the others.
+func (nodes Nodes) BlockedOnlyBySpreadRules(r Request, others Placement) bool {
+	return len(nodes.Hosts(r, others)) == 0 && len(nodes.Hosts(r.withOnlyConstraints(matchNoConstraint), nil)) > 0
 }
 
 // Voter is a running member that a rollout is going to restart.
@@ -59,36 +62,36 @@ type Voter struct {
 	Zonal bool
 }
 
-// Rollout predicts where each voter goes when it restarts with new separation rules, from the last voter to the first.
-// The result is nil for a voter that can stay on its node. It is also nil for a voter that no node takes even without
-// the rules, because the rules are not its problem.
-func (nodes Nodes) Rollout(voters []Voter) []*state.Move {
-	placed, moves := Placement{}, make([]*state.Move, len(voters))
+// PredictRolloutMoves predicts where each voter goes when it restarts with new spread constraints or anti-affinity,
+// from the last voter to the first. The result is nil for a voter that can stay on its node. It is also nil for a voter
+// that no node takes even without the rules, because the rules are not its problem.
+func (nodes Nodes) PredictRolloutMoves(voters []Voter) []*state.PredictedNodeChange {
+	placed, moves := Placement{}, make([]*state.PredictedNodeChange, len(voters))
 	for _, v := range voters {
 		placed[v.Node]++
 	}
 	for i, v := range slices.Backward(voters) {
 		placed[v.Node]--
-		r, opened := v.Request, nodes.withOpen(v.Node)
+		r, opened := v.Request, nodes.withNodeSchedulable(v.Node)
 		switch hosts := nodes.Hosts(r, placed); {
-		case slices.Contains(hosts, v.Node), len(opened.Hosts(r.keeping(noRule), nil)) == 0:
+		case slices.Contains(hosts, v.Node), len(opened.Hosts(r.withOnlyConstraints(matchNoConstraint), nil)) == 0:
 			placed[v.Node]++
 		case len(hosts) > 0:
 			placed[hosts[0]]++
-			moves[i] = &state.Move{Nodes: r.Volume}
+			moves[i] = &state.PredictedNodeChange{Nodes: r.Volume}
 		default:
-			moves[i] = &state.Move{
+			moves[i] = &state.PredictedNodeChange{
 				Nodes: r.Volume, Blocked: true, NodeClosed: slices.Contains(opened.Hosts(r, placed), v.Node),
-				NewNodeHelps: v.Zonal && len(opened.Hosts(r.keeping(member.SeparatesZones), placed)) > 0,
+				NewNodeHelps: v.Zonal && len(opened.Hosts(r.withOnlyConstraints(member.SeparatesZones), placed)) > 0,
 			}
 		}
 	}
 	return moves
 }
 
-// withOpen returns the nodes as if the named node took new Pods. A cordon or a taint is temporary, and must not hide
-// whether a separation rule allows the node.
-func (nodes Nodes) withOpen(name string) Nodes {
+// withNodeSchedulable returns the nodes as if the named node took new Pods. A cordon or a taint is temporary, and must
+// not hide whether a separation rule allows the node.
+func (nodes Nodes) withNodeSchedulable(name string) Nodes {
 	opened := slices.Clone(nodes)
 	for i, n := range opened {
 		if n.Name == name {
@@ -98,10 +101,10 @@ func (nodes Nodes) withOpen(name string) Nodes {
 	return opened
 }
 
-func noRule(corev1.TopologySpreadConstraint) bool { return false }
+func matchNoConstraint(corev1.TopologySpreadConstraint) bool { return false }
 
-// keeping returns the request with only those separation rules for which kept is true.
-func (r Request) keeping(kept func(corev1.TopologySpreadConstraint) bool) Request {
+// withOnlyConstraints returns the request with only those separation rules for which kept is true.
+func (r Request) withOnlyConstraints(kept func(corev1.TopologySpreadConstraint) bool) Request {
 	r.Separation = slices.DeleteFunc(slices.Clone(r.Separation), func(rule corev1.TopologySpreadConstraint) bool {
 		return !kept(rule)
 	})

@@ -10,7 +10,7 @@ import (
 
 // Alarm is an alarm that etcd has raised.
 type Alarm struct {
-	// Type is etcd's name for the alarm, such as NOSPACE; see Means.
+	// Type is etcd's name for the alarm, such as NOSPACE; see Meaning.
 	Type string
 	// Member is the name of the member that raised the alarm, or its ID if the member has been removed.
 	Member string
@@ -36,8 +36,8 @@ var alarms = map[string]AlarmMeaning{
 	"CORRUPT": {DataDiffers: true},
 }
 
-// Means returns the meaning of the alarm.
-func (a Alarm) Means() AlarmMeaning {
+// Meaning returns the meaning of the alarm.
+func (a Alarm) Meaning() AlarmMeaning {
 	if alarms[a.Type].DataDiffers && etcdid.IsFence(a.ID) {
 		return AlarmMeaning{Fence: true}
 	}
@@ -45,7 +45,7 @@ func (a Alarm) Means() AlarmMeaning {
 }
 
 // Known reports whether this operator knows what the alarm means.
-func (a Alarm) Known() bool { return a.Means() != AlarmMeaning{} }
+func (a Alarm) Known() bool { return a.Meaning() != AlarmMeaning{} }
 
 // ParseAlarm parses an error from a member's status, and reports whether it is an alarm. Every member reports all
 // active alarms, such as "memberID:17 alarm:CORRUPT", with the ID in decimal (etcd
@@ -62,27 +62,27 @@ func ParseAlarm(problem string) (a Alarm, is bool) {
 	return a, a.Type != ""
 }
 
-// isDisabledByAlarm reports whether the alarm keeps the member from being healthy: it names this member as corrupt, or
-// it names no member and nothing shows that this member's data is correct. An unknown alarm proves nothing about a
-// member.
-func (c *Cluster) isDisabledByAlarm(a Alarm, m Member) bool {
-	return a.Means().DataDiffers && (a.ID == m.ID || (a.ID == 0 && !c.MatchesMajority(m)))
+// alarmMakesMemberUnhealthy reports whether the alarm keeps the member from being healthy: it names this member as
+// corrupt, or it names no member and nothing shows that this member's data is correct. An unknown alarm proves nothing
+// about a member.
+func (c *Cluster) alarmMakesMemberUnhealthy(a Alarm, m Member) bool {
+	return a.Meaning().DataDiffers && (a.ID == m.ID || (a.ID == 0 && !c.HashMatchesMajority(m)))
 }
 
 // HasCorruptAlarm reports whether an alarm names the member as corrupt.
 func (c *Cluster) HasCorruptAlarm(id uint64) bool {
 	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool {
-		return a.Means().DataDiffers && a.ID == id && id != 0
+		return a.Meaning().DataDiffers && a.ID == id && id != 0
 	})
 }
 
 // DataDiffers reports whether an alarm says that some member's data differs from the others'.
 func (c *Cluster) DataDiffers() bool {
-	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Means().DataDiffers })
+	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Meaning().DataDiffers })
 }
 
-// HasUnattributedAlarm reports whether a corruption alarm names no member. etcd 3.5 never names one
+// HasCorruptAlarmWithoutMember reports whether a corruption alarm names no member. etcd 3.5 never names one
 // (server/etcdserver/corrupt.go), and later versions name one only if a majority agrees.
-func (c *Cluster) HasUnattributedAlarm() bool {
-	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Means().DataDiffers && a.ID == 0 })
+func (c *Cluster) HasCorruptAlarmWithoutMember() bool {
+	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Meaning().DataDiffers && a.ID == 0 })
 }

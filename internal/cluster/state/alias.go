@@ -19,10 +19,11 @@ type Alias struct {
 	Ports []string
 	// PodNames are the host names that spec.clientService.podNames lists below this Service.
 	PodNames []string
-	// Switch is the command that makes a foreign Service select the members; empty if it already does.
+	// Switch is the command that makes a Service that someone else has created select the members; empty if it already
+	// does.
 	Switch string
-	// Others are the ready endpoints of a foreign Service that are not members, such as Pods of the former etcd. They are
-	// only read after a takeover.
+	// Others are the ready endpoints that are not members, such as Pods of the former etcd, in a Service that someone else
+	// has created. They are only read after a takeover.
 	Others []string
 	// StopOthers is the command that stops the Pods behind the Others endpoints; empty if it is not known.
 	StopOthers string
@@ -31,24 +32,24 @@ type Alias struct {
 	DNSProbe bool
 	// Manager is a program that could reach the members through PodNames, and remove them. It is only looked up if there
 	// are PodNames.
-	Manager MemberManager
+	Manager ExternalMemberManager
 	// ReleaseErr says why the Service's Helm release was not searched for a Manager; empty if it was, or if there is none.
 	ReleaseErr string
 }
 
-// MemberManager is a program that manages the members of an etcd that is being taken over, and would remove those that
-// it does not know.
-type MemberManager struct {
+// ExternalMemberManager is a program that manages the members of an etcd that is being taken over, and would remove
+// those that it does not know.
+type ExternalMemberManager struct {
 	// Kind is empty if there is no such program.
 	Kind ManagerKind
 	// Name is the program's name, and Owner the Helm release or the API resource that the program belongs to.
 	Name, Owner string
 }
 
-// ManagerKind says how a MemberManager was found.
+// ManagerKind says how a ExternalMemberManager was found.
 type ManagerKind string
 
-// The kinds of MemberManager.
+// The kinds of ExternalMemberManager.
 const (
 	// ManagerHook is a hook in the latest revision of a Helm release.
 	ManagerHook ManagerKind = "hook"
@@ -63,7 +64,7 @@ const (
 type Routes struct {
 	// ClientIP is the address of the client Service; empty until it exists.
 	ClientIP string
-	// Members are the members that the client Service routes to, by slot.
+	// Members are the members that the client Service routes to, ordered by the number in their names.
 	Members []Route
 	// Terminating are the stopping members that the client Service still lists, for their open connections.
 	Terminating []Route
@@ -78,11 +79,11 @@ type Route struct {
 	PodIP, ServiceIP string
 }
 
-// TookOver reports whether the cluster has replaced the source of an approved takeover. It stays true after later
-// recoveries and restores, and without spec.adopt.
-func (c *Cluster) TookOver() bool {
+// TookOverExternalEtcd reports whether the cluster has replaced the running etcd that spec.adopt named, in an approved
+// takeover. It stays true after later recoveries and restores, and without spec.adopt.
+func (c *Cluster) TookOverExternalEtcd() bool {
 	return c.Formed() && slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool {
-		return r.Kind() == KindTakeover && r.Takeover.Copy != nil && !c.AwaitsFirstMember(r) &&
-			(r.Finished || r.Switched(c.Latch))
+		return r.Kind() == KindTakeover && r.Takeover.Copy != nil && !c.TakeoverAwaitsFirstMember(r) &&
+			(r.Finished || r.HasReplacedOldCluster(c.Latch))
 	})
 }

@@ -22,7 +22,8 @@ type Backoff struct {
 	Target string
 }
 
-// DueAt returns when the next attempt is due. The wait begins at first, and grows fourfold with each attempt.
+// DueAt returns when the next attempt is due. The wait after the first attempt is the parameter first, and grows
+// fourfold with each attempt.
 func (b Backoff) DueAt(first time.Duration) time.Time {
 	wait := first
 	for n := 1; n < b.Count && wait < longestBackoff; n++ {
@@ -31,7 +32,8 @@ func (b Backoff) DueAt(first time.Duration) time.Time {
 	return b.At.Add(min(wait, longestBackoff))
 }
 
-// Allows reports whether an attempt on the target is due, or only completes the recorded one.
+// Allows reports whether an attempt on the target may be made now: its wait is over, or it only completes the recorded
+// attempt on the same target.
 func (b Backoff) Allows(now time.Time, first time.Duration, target string) bool {
 	return b.Targets(target) || !now.Before(b.DueAt(first))
 }
@@ -51,8 +53,8 @@ func (b Backoff) Next(now time.Time, target string) Backoff {
 	return next
 }
 
-// Longest returns the record with the longest wait, for an attempt that was harmful or did not help.
-func (b Backoff) Longest(first time.Duration) Backoff {
+// WithLongestWait returns the record with the longest wait, for an attempt that was harmful or did not help.
+func (b Backoff) WithLongestWait(first time.Duration) Backoff {
 	for b.DueAt(first).Sub(b.At) < longestBackoff {
 		b.Count++
 	}

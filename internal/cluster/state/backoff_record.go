@@ -23,9 +23,9 @@ func WithBackoff(values map[string]string, key string, b Backoff) map[string]str
 	})
 }
 
-// BackoffIn reads the record that WithBackoff has stored under the key. A record without a valid time counts as no
+// ParseBackoff reads the record that WithBackoff has stored under the key. A record without a valid time counts as no
 // attempt, and a record without a count as the first attempt.
-func BackoffIn(values map[string]string, key string) Backoff {
+func ParseBackoff(values map[string]string, key string) Backoff {
 	when, target, _ := strings.Cut(values[key], " ")
 	at, err := time.Parse(time.RFC3339, when)
 	if err != nil {

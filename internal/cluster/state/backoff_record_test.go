@@ -18,16 +18,16 @@ func TestBackoff_Format(t *testing.T) {
 		metadata.AnnotationSlowRestart:            {At: at, Count: 1, Target: "uid-1"},
 		metadata.AnnotationDefragmentationRestart: {At: at, Count: 1},
 	} {
-		if got := BackoffIn(nil, key); got != (Backoff{}) {
+		if got := ParseBackoff(nil, key); got != (Backoff{}) {
 			t.Errorf("without %s, the record is %v", key, got)
 		}
-		if got := BackoffIn(released, key); got != want {
+		if got := ParseBackoff(released, key); got != want {
 			t.Errorf("%s of 3eb0b206 is read as %v, want %v", key, got, want)
 		}
 		want.Count = 3
 		written := WithBackoff(nil, key, want)
-		if !maps.Equal(written, map[string]string{key: released[key], key + "-count": "3"}) || BackoffIn(written, key) != want {
-			t.Errorf("%v is written as %v, and read as %v", want, written, BackoffIn(written, key))
+		if !maps.Equal(written, map[string]string{key: released[key], key + "-count": "3"}) || ParseBackoff(written, key) != want {
+			t.Errorf("%v is written as %v, and read as %v", want, written, ParseBackoff(written, key))
 		}
 	}
 }

@@ -29,7 +29,8 @@ type Placement struct {
 	// NoSpareVolume reports whether a new node would not help either, because the PersistentVolumes are created by hand
 	// and none is known to be free.
 	NoSpareVolume bool
-	// RoomOnlyForSpec reports whether the replacement could be scheduled with the spec, but not with the proven template.
+	// RoomOnlyForSpec reports whether the replacement could be scheduled with the spec, but not with the last Pod template
+	// that worked (Latch.Template).
 	RoomOnlyForSpec bool
 	// Shortages has the voters whose replacement has lacked a node, by member ID.
 	Shortages map[uint64]Shortage
@@ -40,11 +41,11 @@ type Placement struct {
 	// the cluster's other Pods. It is nil at other times.
 	RoomWithoutPreemption map[string][]string
 
-	// While too many voters share a node (CrowdedNode) or a zone (MajorityZone):
+	// While too many voters share a node (NodeWithVoterMajority) or a zone (MajorityZone):
 
 	// Spare is a node that could run a member, and runs none yet.
 	Spare string
-	// Movable are the members on the CrowdedNode whose volumes can be attached to Spare.
+	// Movable are the members on the NodeWithVoterMajority whose volumes can be attached to Spare.
 	Movable []string
 	// Zones is the number of zones that the nodes have.
 	Zones int
@@ -52,7 +53,7 @@ type Placement struct {
 	// While a new volume is needed, or etcd does not serve:
 
 	// Supplies say where new volumes come from, by StorageClass.
-	Supplies map[string]Supply
+	Supplies map[string]VolumeSupply
 }
 
 // Services is how clients and peers reach the members. It is read in every observation, unless a field says otherwise.
@@ -60,19 +61,19 @@ type Placement struct {
 type Services struct {
 	// PeerService is the headless peer Service; nil until it exists.
 	PeerService *PeerService
-	// PeerAddresses are the cluster IPs of the members' peer Services, by slot.
+	// PeerAddresses are the cluster IPs of the members' peer Services, by the number in the member's name.
 	PeerAddresses map[int]string
-	// MemberServices are the slots that have a member Service, so clients may know their names.
+	// MemberServices are the member numbers (slots) that have their own Service, whose name clients may know.
 	MemberServices []int
 	// ServiceQuotas has an entry for each ResourceQuota limit that Services count against, unless QuotasUnknown.
 	ServiceQuotas []ServiceQuota
 	QuotasUnknown bool
 	// Steered reports whether any Service selects Pods by the label with which the operator keeps clients away from a
-	// member. AvoidedSlots are the slots whose member Services do.
+	// member. AvoidedSlots are the numbers of the members whose own Services select by that label.
 	Steered      bool
 	AvoidedSlots []int
-	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed, and before the
-	// consent to a takeover.
+	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed, and before a
+	// takeover is approved.
 	Aliases []Alias
 	// AliasSlices are the aliases' Services for which the cluster has an EndpointSlice. Routes are their possible
 	// endpoints.
@@ -87,7 +88,7 @@ type Seeding struct {
 	// Reseeds are the records of approved recoveries, restores and takeovers.
 	Reseeds []*Reseed
 	// Holder is the Pod that keeps the new volume of a restore, recovery or takeover attached; nil if there is none.
-	Holder *Holder
+	Holder *VolumeHolderPod
 	// OrphanedSeedPods are the Pods that were copying data for a recovery whose record was deleted.
 	OrphanedSeedPods []SeedPod
 	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.
@@ -104,12 +105,13 @@ type Seeding struct {
 	// PreviousVolumes are the PVCs that v1alpha1.AnnotationPreviousVolumes names. They are only looked up while the
 	// cluster MayStartEmpty.
 	PreviousVolumes []string
-	// Retained are PVCs that are named like a member's and belong to none: retired ones, and those that lack the
-	// cluster's label. The latter are only looked up for a new cluster, and while members' PVCs are missing.
+	// Retained are PVCs that are named like a member's and belong to none: those of removed members, and those that lack
+	// the cluster's label. The latter are only looked up for a new cluster, and while members' PVCs are missing.
 	Retained []Volume
 	// ArchiveSources are the cluster's EtcdArchives, and the archive that it restores from whenever it is new.
 	ArchiveSources []ArchiveSource
-	// OtherHistories are the problems of the cluster's EtcdArchives about other histories in their folders.
+	// OtherHistories are the problems that the cluster's EtcdArchives report about backups of another history of writes in
+	// their folders.
 	OtherHistories reasons.Problems
 	// Archives maps each EtcdArchive in the namespace to the name of its cluster. It is nil if they are unknown.
 	Archives map[string]string
@@ -122,10 +124,11 @@ type Admission struct {
 	ReplacementDryRun *DryRun
 	// ExtraMemberDryRun is the answer to a dry run of a member in addition to the present ones.
 	ExtraMemberDryRun *DryRun
-	// PlaceholderRefusal is why the last placeholder could not be created.
+	// PlaceholderRefusal is why the last placeholder, a Pod that asks an autoscaler for a node, could not be created.
 	PlaceholderRefusal string
-	// PlaceholderWouldPreempt reports whether that refusal is the operator's own: the Pod would have outranked a voter.
+	// PlaceholderWouldPreempt reports whether the operator itself refused to create the placeholder, because that Pod
+	// would have outranked a voter.
 	PlaceholderWouldPreempt bool
-	// KeptInServices is a Pod whose withdrawal from the Services Kubernetes has refused.
+	// KeptInServices is a Pod that the operator could not take out of the Services, because Kubernetes refused the update.
 	KeptInServices types.UID
 }

@@ -27,11 +27,12 @@ const (
 
 // AlmostFull reports whether the member's data is near its quota.
 func (c *Cluster) AlmostFull(m Member) bool {
-	return m.UsesQuota(AlmostFullPercent) || (m.UsesQuota(roomAgainPercent) && c.Remembered().AlmostFull)
+	return m.UsesQuotaPercent(AlmostFullPercent) || (m.UsesQuotaPercent(roomAgainPercent) && c.ReportedWaits().AlmostFull)
 }
 
-// UsesQuota reports whether the member's data, including its history, takes at least this percentage of its quota.
-func (m Member) UsesQuota(percent int64) bool {
+// UsesQuotaPercent reports whether the member's data, including its history, takes at least this percentage of its
+// quota.
+func (m Member) UsesQuotaPercent(percent int64) bool {
 	return m.Probe.Answered && m.Quota() > 0 && m.Probe.DBSizeInUse >= m.Quota()/100*percent
 }
 
@@ -44,9 +45,9 @@ func (c *Cluster) AutoCompaction() *v1alpha1.AutoCompaction {
 }
 
 // AutoCompactionPending reports whether etcd.autoCompaction was set, or its retention shortened, and that has not
-// reached any member. No rollout runs during a NOSPACE alarm, so the edit counts as consent to compact. Invariant: a
-// retention that a member already runs with is no consent to keep less. Nor is a retention of 0, which turns compaction
-// off, and an explicit maintenance.compactOnNoSpace: false always wins.
+// reached any member. No rollout runs during a NOSPACE alarm, so the edit counts as permission to compact. Invariant: a
+// retention that a member already runs with is no permission to keep less. Nor is a retention of 0, which turns
+// compaction off, and an explicit maintenance.compactOnNoSpace: false always wins.
 func (c *Cluster) AutoCompactionPending() bool {
 	wanted := c.AutoCompaction()
 	if wanted == nil || parseRetention(wanted.Retention) == 0 || !ptr.Deref(c.Maintenance().CompactOnNoSpace, true) {

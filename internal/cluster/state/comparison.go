@@ -37,8 +37,8 @@ const stragglerTime = 10 * time.Second
 // check times out after 7 s.
 const comparedSize = 2 << 30
 
-// TooLargeToCompare reports whether hashing the member's data would pause its writes for too long.
-func (m Member) TooLargeToCompare() bool {
+// TooLargeToHash reports whether hashing the member's data would pause its writes for too long.
+func (m Member) TooLargeToHash() bool {
 	return m.Health == Healthy && m.Probe.DBSizeInUse > comparedSize
 }
 
@@ -46,10 +46,10 @@ func (m Member) TooLargeToCompare() bool {
 // second even from a disk with 3,000 IOPS: bbolt reads the pages of 4 KiB one by one.
 const dailyComparedSize = 8 << 20
 
-// ComparesDaily reports whether the members' data is hashed once a day although nothing suggests a difference. That
-// detects an etcd bug (releases.RejectedTransaction) which can leave the revisions equal, if a client repeats the
+// ComparesHashesDaily reports whether the members' data is hashed once a day although nothing suggests a difference.
+// That detects an etcd bug (releases.RejectedTransaction) which can leave the revisions equal, if a client repeats the
 // transaction on each member. etcd compares the hashes itself at each compaction.
-func (c *Cluster) ComparesDaily() bool {
+func (c *Cluster) ComparesHashesDaily() bool {
 	if e := c.Object.Spec.Etcd; e != nil && e.AutoCompaction != nil {
 		return false
 	}
@@ -74,28 +74,28 @@ func (m Member) StoppedForDefragmentation() bool {
 	return m.Avoided && m.Defragmentations().Targets(string(m.CleanStop))
 }
 
-// Uncompared returns the healthy voters whose data has yet to be compared with the other members'.
-func (c *Cluster) Uncompared() []Member {
+// VotersAwaitingHashCheck returns the healthy voters whose data has yet to be compared with the other members'.
+func (c *Cluster) VotersAwaitingHashCheck() []Member {
 	if c.VoterCount() < 2 {
 		return nil
 	}
 	return slices.DeleteFunc(c.Voters(), func(m Member) bool { return m.Health != Healthy || !m.Pod.AwaitsComparison })
 }
 
-// ToCompare returns the voters whose data must be hashed now, because one of them started without etcd's initial
+// VotersToHash returns the voters whose data must be hashed now, because one of them started without etcd's initial
 // corruption check, or because of Etcd.ComparisonDue. During a corruption alarm, all members are hashed anyway.
-func (c *Cluster) ToCompare() []Member {
+func (c *Cluster) VotersToHash() []Member {
 	if c.Etcd.ComparisonDue {
 		return c.HealthyVoters()
 	}
 	due := func(m Member) bool {
 		return !m.Pod.AfterCleanStop && (c.AllVotersHealthy() || m.Pod.RunningFor >= stragglerTime)
 	}
-	if !slices.ContainsFunc(c.Uncompared(), due) || !c.Etcd.Serving || c.DataDiffers() {
+	if !slices.ContainsFunc(c.VotersAwaitingHashCheck(), due) || !c.Etcd.Serving || c.DataDiffers() {
 		return nil
 	}
 	healthy := c.HealthyVoters()
-	if len(healthy) < 2 || slices.ContainsFunc(healthy, Member.TooLargeToCompare) {
+	if len(healthy) < 2 || slices.ContainsFunc(healthy, Member.TooLargeToHash) {
 		return nil
 	}
 	return healthy

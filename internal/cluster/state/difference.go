@@ -20,8 +20,8 @@ func (d Difference) None() bool {
 	return !d.Metadata && !d.Resources && !d.Image && len(d.Recreate) == 0
 }
 
-// Comparison identifies the Difference between a Pod and the spec.
-type Comparison struct {
+// PodDifferenceKey identifies the Difference between a Pod and the spec.
+type PodDifferenceKey struct {
 	Pod *Pod
 	// Version is the etcd version to compare with.
 	Version string

@@ -14,23 +14,24 @@ import (
 const maxLag = 1000
 
 // noPeerMark is what etcd logs when it has no write-ahead log, and no peer in its list tells it the membership
-// (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL). The list of a sealed member contains only itself.
+// (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL). A member that has run before lists only itself
+// (Pod.Sealed), so it logs this on an empty volume.
 const noPeerMark = "cannot fetch cluster info from peer urls"
 
 // DiffersFromPeers is what etcd logs when it refuses to start because a peer has different data at the same revision,
 // regardless of which is correct (server/etcdserver/corrupt.go, InitialCheck).
 const DiffersFromPeers = "found data inconsistency with peers"
 
-// wipedExit is longer than a sealed member takes to find out that its volume is empty.
+// wipedExit is longer than a member that has run before takes to find out that its volume is empty.
 const wipedExit = 10 * time.Second
 
 // startTime is how long a member that runs but does not respond is described as starting.
 const startTime = time.Minute
 
-// Assess fills in the health of every member and the agreed leader, from what the members answered.
-func (c *Cluster) Assess() {
+// AssessMemberHealth fills in the health of every member and the agreed leader, from what the members answered.
+func (c *Cluster) AssessMemberHealth() {
 	c.Etcd.Leader = c.agreedLeader()
-	committed := c.highestCommitted()
+	committed := c.highestCommitIndex()
 	for i := range c.Members {
 		m := &c.Members[i]
 		m.Health, m.Reason = c.judgeHealth(m, committed)
@@ -48,8 +49,8 @@ func (c *Cluster) judgeHealth(m *Member, committed uint64) (Health, string) {
 	case m.Pod.Terminating:
 		return Unhealthy, "is stopping"
 	case !p.Answered:
-		return c.judgeSilence(m)
-	case m.Rebound():
+		return c.judgeUnresponsiveMember(m)
+	case m.IsReboundToOtherPV():
 		// Invariant: a member that may have forgotten votes and writes never counts toward a majority.
 		return Unhealthy, "is running on data that was restored to a different PersistentVolume"
 	case m.RunsOldImage():
@@ -66,12 +67,12 @@ func (c *Cluster) judgeHealth(m *Member, committed uint64) (Health, string) {
 	case m.RaftVoters == VotersSuspect:
 		return Unhealthy, "applies writes but ignores the leader: it may have stale raft voters"
 	default:
-		return c.judgeProgress(m, committed)
+		return c.judgeRaftProgress(m, committed)
 	}
 }
 
-// judgeProgress returns the health of a member that has answered as itself.
-func (c *Cluster) judgeProgress(m *Member, committed uint64) (Health, string) {
+// judgeRaftProgress returns the health of a member that has answered with the expected member and cluster IDs.
+func (c *Cluster) judgeRaftProgress(m *Member, committed uint64) (Health, string) {
 	switch p := m.Probe; {
 	case p.Leader == 0 || p.Leader != c.Etcd.Leader:
 		return Unhealthy, "is not following the leader"
@@ -81,7 +82,7 @@ func (c *Cluster) judgeProgress(m *Member, committed uint64) (Health, string) {
 		return Unhealthy, fmt.Sprintf("is overloaded: more than %d entries wait to be applied", maxLag)
 	case p.Applied+maxLag < committed:
 		return Unhealthy, "is lagging behind the other members"
-	case !m.Sealed():
+	case !m.IsBarredFromEmptyStart():
 		return Unhealthy, "has just started"
 	case p.Stalled:
 		// Invariant: only a voter that takes part in raft counts for the majority that a step must leave.
@@ -98,14 +99,15 @@ func (m Member) Overloaded() bool {
 
 // StoppedServing reports whether a process that has served clients is unhealthy, although no one is stopping it.
 func (m Member) StoppedServing() bool {
-	return m.Health != Healthy && m.Sealed() && m.Pod.WasReady && !m.Pod.Terminating && !m.RunsOldImage()
+	return m.Health != Healthy && m.IsBarredFromEmptyStart() && m.Pod.WasReady && !m.Pod.Terminating && !m.RunsOldImage()
 }
 
 // runsWrongImage reports whether the member runs a different release than its Pod should.
 func (c *Cluster) runsWrongImage(m *Member) bool {
 	runs := m.Probe.Version
 	return m.Probe.Answered && !m.RunsOldImage() &&
-		((m.Pod.PatchedContainer != "" && Release(runs) != m.Pod.Version) || c.isUnexpectedMinor(runs, m.Pod.Version))
+		((m.Pod.PatchedContainer != "" && TrimVersionSuffix(runs) != m.Pod.Version) ||
+			c.isUnexpectedMinor(runs, m.Pod.Version))
 }
 
 // isUnexpectedMinor reports whether a member runs a minor that is neither its Pod's nor the cluster's. An image that
@@ -115,8 +117,8 @@ func (c *Cluster) isUnexpectedMinor(runs, wanted string) bool {
 	return releases.Minor(runs) != releases.Minor(wanted) && known != "" && known != releases.Minor(runs)
 }
 
-// judgeSilence returns the health of a member that does not respond.
-func (c *Cluster) judgeSilence(m *Member) (Health, string) {
+// judgeUnresponsiveMember returns the health of a member that does not respond.
+func (c *Cluster) judgeUnresponsiveMember(m *Member) (Health, string) {
 	switch {
 	case m.Defragmentation.Running:
 		return Unknown, "is being defragmented"
@@ -129,7 +131,7 @@ func (c *Cluster) judgeSilence(m *Member) (Health, string) {
 	case m.Peer == PeerActive && m.Pod.Running:
 		return Unknown, "is unreachable, but the leader is connected to it: " + m.Probe.Err
 	default:
-		return Unhealthy, c.explainSilence(m)
+		return Unhealthy, c.explainUnresponsiveMember(m)
 	}
 }
 
@@ -139,21 +141,21 @@ func (m *Member) RunsOldImage() bool {
 	return m.Pod != nil && m.Pod.PatchedContainer != "" && m.Pod.ContainerID == m.Pod.PatchedContainer
 }
 
-// Release is the version without the suffix that a build may add.
-func Release(version string) string {
+// TrimVersionSuffix is the version without the suffix that a build may add.
+func TrimVersionSuffix(version string) string {
 	number, _, _ := strings.Cut(version, "+")
 	number, _, _ = strings.Cut(number, "-")
 	return number
 }
 
-// explainSilence says why a member does not respond, based on what Kubernetes reports.
-func (c *Cluster) explainSilence(m *Member) string {
+// explainUnresponsiveMember says why a member does not respond, based on what Kubernetes reports.
+func (c *Cluster) explainUnresponsiveMember(m *Member) string {
 	switch {
-	case m.Wiped():
+	case m.FoundVolumeWiped():
 		return "refuses to start because its volume was wiped, or lacks the WAL"
-	case m.refusesPeers():
+	case m.failedCorruptionCheck():
 		return "refuses to start because its data differs from a peer's"
-	case !m.Pod.Running && c.foundNoPeer(m):
+	case !m.Pod.Running && c.foundNoPeerToJoin(m):
 		return "is waiting to join: no other member was serving at its last attempt"
 	case !m.Pod.Running && m.findStartProblem() != nil:
 		return "is not running: " + Truncate(m.findStartProblem().Message, maxWaiting)
@@ -175,15 +177,15 @@ func (c *Cluster) explainSilence(m *Member) string {
 	case m.Pod.LastExit != nil && m.Pod.Restarts > 0:
 		return fmt.Sprintf("is not serving (restarted, last exit code %d)", m.Pod.LastExit.Code)
 	default:
-		return "is not serving yet" + m.Pod.BlockerSuffix()
+		return "is not serving yet" + m.Pod.ReadinessBlockerSuffix()
 	}
 }
 
 // maxWaiting limits the length of a Pod's waiting reason, in bytes, so that the message stays readable.
 const maxWaiting = 160
 
-// Wiped reports whether the member was sealed, found its volume empty and refused to start.
-func (m *Member) Wiped() bool {
+// FoundVolumeWiped reports whether a member that has run before found its volume empty, and refused to start.
+func (m *Member) FoundVolumeWiped() bool {
 	if m.Pod == nil || !m.Pod.Sealed || m.Pod.LastExit == nil || m.Probe.Answered {
 		return false
 	}
@@ -204,7 +206,7 @@ func (m *Member) Wiped() bool {
 func (c *Cluster) filterSeriousErrors(m Member) []string {
 	var list []string
 	for _, e := range m.Probe.Errors {
-		if alarm, is := ParseAlarm(e); !is || c.isDisabledByAlarm(alarm, m) {
+		if alarm, is := ParseAlarm(e); !is || c.alarmMakesMemberUnhealthy(alarm, m) {
 			list = append(list, e)
 		}
 	}
@@ -215,7 +217,7 @@ func (c *Cluster) filterSeriousErrors(m Member) []string {
 func (c *Cluster) agreedLeader() uint64 {
 	votes, best, leader := map[uint64]int{}, 0, uint64(0)
 	for _, m := range c.Members {
-		if !c.Answers(m) || m.Learner || m.Probe.Leader == 0 {
+		if !c.RespondsAsItself(m) || m.Learner || m.Probe.Leader == 0 {
 			continue
 		}
 		votes[m.Probe.Leader]++
@@ -229,16 +231,16 @@ func (c *Cluster) agreedLeader() uint64 {
 	return leader
 }
 
-// Answers reports whether the member itself answered, as a member of this cluster.
-func (c *Cluster) Answers(m Member) bool {
+// RespondsAsItself reports whether the member itself answered, as a member of this cluster.
+func (c *Cluster) RespondsAsItself(m Member) bool {
 	p := m.Probe
 	return p.Answered && p.MemberID == m.ID && (c.Etcd.ClusterID == 0 || p.ClusterID == c.Etcd.ClusterID)
 }
 
-func (c *Cluster) highestCommitted() uint64 {
+func (c *Cluster) highestCommitIndex() uint64 {
 	highest := uint64(0)
 	for _, m := range c.Members {
-		if c.Answers(m) {
+		if c.RespondsAsItself(m) {
 			highest = max(highest, m.Probe.Committed)
 		}
 	}

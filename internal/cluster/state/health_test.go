@@ -195,7 +195,7 @@ func TestWiped(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := test.cluster.Build().Members[1].Wiped(); got != test.wiped {
+			if got := test.cluster.Build().Members[1].FoundVolumeWiped(); got != test.wiped {
 				t.Errorf("wiped is %t, want %t", got, test.wiped)
 			}
 		})

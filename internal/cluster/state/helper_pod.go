@@ -38,10 +38,11 @@ type Inspection struct {
 	HelperPod
 	Volume    string
 	VolumeUID types.UID
-	// Confirms is the token of the new cluster (Reseed.To) if the inspection ran after all Pods of the lost cluster had
-	// stopped; empty otherwise.
+	// Confirms marks the final inspection of a recovery. It is the new cluster's token (Reseed.To) if the inspection ran
+	// after all Pods of the lost cluster had stopped; empty otherwise.
 	Confirms string
-	// Revisions are the revisions at which the Pod was asked for additional hashes, to compare them with other sources.
+	// Revisions are the revisions at which the Pod was asked for additional hashes, to compare the data with other volumes
+	// and archives.
 	Revisions []int64
 	// Node is the node that the Pod was assigned to, and Admitted reports whether the kubelet there has accepted the Pod.
 	Node     string

@@ -2,8 +2,9 @@ package state
 
 import "k8s.io/apimachinery/pkg/types"
 
-// Holder is the Pod that keeps the new volume of a recovery, restore or takeover attached until its member runs.
-type Holder struct {
+// VolumeHolderPod is the Pod that keeps the new volume of a recovery, restore or takeover attached until its member
+// runs.
+type VolumeHolderPod struct {
 	Pod         string
 	UID         types.UID
 	Terminating bool
@@ -14,12 +15,13 @@ type Holder struct {
 	Locks, Locked bool
 }
 
-// Holds reports whether the holder, which may be nil, keeps this volume attached.
-func (h *Holder) Holds(v *Volume) bool {
+// KeepsAttached reports whether the Pod h, which may be nil, keeps this volume attached.
+func (h *VolumeHolderPod) KeepsAttached(v *Volume) bool {
 	return h != nil && !h.Terminating && v != nil && v.Name == h.Volume
 }
 
-// Blocks reports whether the holder, which may be nil, keeps the etcd in this Pod from serving.
-func (h *Holder) Blocks(p Pod) bool {
+// LocksDatabaseOf reports whether the Pod h, which may be nil, has locked the database file that the etcd in Pod p
+// needs.
+func (h *VolumeHolderPod) LocksDatabaseOf(p Pod) bool {
 	return h != nil && h.Locked && p.Volume == h.Volume && p.Node == h.Node
 }

@@ -18,9 +18,9 @@ import (
 // EtcdCluster has no status, and all fields are zero.
 type LastReport struct {
 	// HasEndpoints means that the status has endpoints.
-	// Invariant: such a cluster never bootstraps again, even if its latch and volumes are lost.
+	// Invariant: a cluster with endpoints never bootstraps again, even if its latch and volumes are lost.
 	HasEndpoints bool
-	// Version is the etcd version that the cluster last served with. A cluster that has lost its latch keeps it.
+	// Version is the etcd version that the cluster last served with. A cluster that has lost its latch ConfigMap keeps it.
 	Version string
 	// Ready is the status of the condition Ready. While that is true, there is no progress to wait for.
 	Ready bool
@@ -34,12 +34,13 @@ type LastReport struct {
 	Members []v1alpha1.MemberStatus
 	// Archive is the cluster's EtcdArchive. A recovery lists it as an unknown source if it no longer exists.
 	Archive string
-	// QuorumLoss is the recovery plan. A source that it lists as unknown stays so while it is inspected again.
+	// QuorumLoss is the recovery plan. A volume or archive that the plan lists as unknown stays unknown while it is
+	// inspected again.
 	QuorumLoss *v1alpha1.QuorumLossStatus
 }
 
-// LastReport returns what the operator last wrote to the status. A decision reads the status only through this and
-// Remembered.
+// LastReport returns what the operator last wrote to the status. A decision reads the status only through LastReport
+// and ReportedWaits.
 func (c *Cluster) LastReport() LastReport {
 	s := &c.Object.Status
 	last := LastReport{
@@ -59,14 +60,14 @@ func (c *Cluster) LastReport() LastReport {
 	return last
 }
 
-// Remembered is what decisions recall from status.waits: causes that Kubernetes or etcd show only at times, and when
-// they began. The reasons that are decoded here are a stored format, and TestRemembered_RoundTrip pins each field.
-// These times come from the clock of an earlier process, so none may decide that a member is removed.
-type Remembered struct {
+// DecodedStatusWaits is what decisions read back from status.waits: causes that Kubernetes or etcd show only at times,
+// and when they began. The reasons that are decoded here are a stored format, and TestRemembered_RoundTrip pins each
+// field. These times come from the clock of an earlier process, so none may decide that a member is removed.
+type DecodedStatusWaits struct {
 	// MemberProblems are the problems of each member, by its name.
 	MemberProblems map[string][]MemberProblem
 	// OOMKills are the out-of-memory kills of members that the status still reports.
-	OOMKills []ReportedKill
+	OOMKills []ReportedOOMKill
 	// PodRefusal is why admission refuses a request that it might accept for a different Pod.
 	PodRefusal *reasons.Problem
 	// FullNodes are the inspections that do not fit on their nodes. The subject is the PVC.
@@ -106,8 +107,9 @@ type MemberProblem struct {
 	Due     bool
 }
 
-// ReportedKill is an OOM kill. Subject comes from reasons.OOMKill, and so stands for the memory limit.
-type ReportedKill struct {
+// ReportedOOMKill is an OOM kill. The status reports the kill with a Subject from reasons.OOMKill, which identifies the
+// memory limit at the time.
+type ReportedOOMKill struct {
 	Member, Subject string
 	At              time.Time
 }
@@ -118,15 +120,15 @@ type StallCause struct {
 	Due    bool
 }
 
-// Remembered returns what the cluster's status remembers.
-func (c *Cluster) Remembered() Remembered { return RememberedBy(c.Object) }
+// ReportedWaits returns the decoded status.waits, as the operator last wrote them.
+func (c *Cluster) ReportedWaits() DecodedStatusWaits { return DecodeStatusWaits(c.Object) }
 
-// RememberedBy decodes status.waits. Nothing else in a decision may read that list, which is written for people.
-func RememberedBy(obj *v1alpha1.EtcdCluster) Remembered {
-	var r Remembered
+// DecodeStatusWaits decodes status.waits. Nothing else in a decision may read that list, which is written for people.
+func DecodeStatusWaits(obj *v1alpha1.EtcdCluster) DecodedStatusWaits {
+	var r DecodedStatusWaits
 	for _, w := range obj.Status.Waits {
-		r.addByReason(w)
-		r.addByMember(w)
+		r.addWaitByReason(w)
+		r.addWaitByMember(w)
 		if r.PodRefusal == nil && reasons.RefusesPod(w) {
 			r.PodRefusal = new(reasons.OfWait(w))
 		}
@@ -137,17 +139,17 @@ func RememberedBy(obj *v1alpha1.EtcdCluster) Remembered {
 	return r
 }
 
-func (r *Remembered) addByReason(w v1alpha1.Wait) {
+func (r *DecodedStatusWaits) addWaitByReason(w v1alpha1.Wait) {
 	since, deadline := ptr.Deref(w.Since, metav1.Time{}).Time, ptr.Deref(w.Deadline, metav1.Time{}).Time
 	switch w.Reason {
 	case reasons.RecentOOMKill.Reason, reasons.OutOfMemory.Reason:
 		for _, member := range w.Members {
-			r.OOMKills = append(r.OOMKills, ReportedKill{Member: member, Subject: ptr.Deref(w.Subject, ""), At: since})
+			r.OOMKills = append(r.OOMKills, ReportedOOMKill{Member: member, Subject: ptr.Deref(w.Subject, ""), At: since})
 		}
 	case reasons.NodeFull.Reason:
 		r.FullNodes = append(r.FullNodes, reasons.OfWait(w))
 	case reasons.UnmanagedMember.Reason:
-		r.UnmanagedVoters = append(r.UnmanagedVoters, DecodeUnmanaged(ptr.Deref(w.Subject, ""))...)
+		r.UnmanagedVoters = append(r.UnmanagedVoters, DecodeUnmanagedMembers(ptr.Deref(w.Subject, ""))...)
 	case reasons.HashesDiffer.Reason:
 		r.HashesDiffer = true
 	case reasons.PrefixNotEnforced.Reason:
@@ -173,7 +175,7 @@ func (r *Remembered) addByReason(w v1alpha1.Wait) {
 	}
 }
 
-func (r *Remembered) addByMember(w v1alpha1.Wait) {
+func (r *DecodedStatusWaits) addWaitByMember(w v1alpha1.Wait) {
 	for _, member := range w.Members {
 		if r.MemberProblems == nil {
 			r.MemberProblems = map[string][]MemberProblem{}

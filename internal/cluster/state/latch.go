@@ -20,15 +20,16 @@ type Latch struct {
 	Terminating bool
 	// Generation counts bootstraps: 1, and one more for each that failed before a quorum was ever seen.
 	Generation int64
-	// Since is when this generation began.
+	// Since is when the current bootstrap attempt began.
 	Since time.Time
 	// Origin says where the cluster's first data came from, for the status. It is empty if that is unknown.
 	Origin string
-	// Token is etcd's --initial-cluster-token, unique to this generation.
+	// Token is etcd's --initial-cluster-token, unique to this bootstrap attempt.
 	Token string
 	// Size is the number of members that bootstrap starts.
 	Size int
-	// Version is the etcd version that was chosen when the latch was created, or that the members last settled on.
+	// Version is the etcd version that was chosen when the latch ConfigMap was created, or that the members last settled
+	// on.
 	Version string
 	// Template is the last Pod template with which a member was healthy for spec.minReadySeconds; see member.Template. It
 	// is empty until a member is healthy. Canaries is zero unless the spec asks for another template.
@@ -47,14 +48,15 @@ type Latch struct {
 	RaftSnapshot RaftSnapshot
 	// StaleVoters are the members that were seen to have forgotten a membership change.
 	StaleVoters []uint64
-	// InitialCluster is etcd's --initial-cluster of this generation.
+	// InitialCluster is etcd's --initial-cluster for this bootstrap attempt.
 	InitialCluster string
 	// Launched are the members whose volume (or Pod, when ephemeral) was created or may have been. Each ID is written here
 	// before the creation. If such a volume is missing, the member has lost its data and must not start empty.
 	Launched []uint64
 	// Learners records the learners that were removed because their data never arrived, until no voter is missing.
 	Learners Backoff
-	// Formed reports whether a quorum of sealed members was ever seen. From then on nothing is bootstrapped again.
+	// Formed reports whether a quorum was ever seen, of members that can no longer start on an empty volume. From then on
+	// nothing is bootstrapped again.
 	Formed bool
 	// ClusterID is the ID that etcd derives from InitialCluster and Token.
 	ClusterID uint64
@@ -64,6 +66,6 @@ type Latch struct {
 // bootstrapped again.
 func (c *Cluster) Formed() bool { return c.Latch != nil && c.Latch.Formed }
 
-// NeverLaunched reports whether no member of the latch's cluster can have run, because no volume or Pod was created for
-// one.
-func (l *Latch) NeverLaunched() bool { return !l.Formed && len(l.Launched) == 0 }
+// NeverLaunchedMembers reports whether no member of this bootstrap can have run, because no member's volume or Pod was
+// created.
+func (l *Latch) NeverLaunchedMembers() bool { return !l.Formed && len(l.Launched) == 0 }

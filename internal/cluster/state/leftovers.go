@@ -4,14 +4,14 @@ import "k8s.io/apimachinery/pkg/types"
 
 // Leftovers are objects that belong to no member.
 type Leftovers struct {
-	// Pods of removed members and of earlier generations.
+	// Pods of removed members and of earlier bootstrap attempts.
 	Pods []Pod
-	// Volumes that are retired or from an earlier generation. They are never started again.
+	// Volumes of removed members and of earlier bootstrap attempts. They are never started again.
 	Volumes []Volume
 	// Foreign are objects that carry the cluster's label or name but belong to something else, such as a predecessor with
 	// the same name that is being deleted. The operator never uses them, and waits until they are deleted.
 	Foreign []ForeignObject
-	// Copies are the foreign Pods that belong to the members of a cluster in another namespace.
+	// Copies are Pods that a backup tool has copied here from the members of a cluster in another namespace.
 	Copies []CopiedPod
 }
 

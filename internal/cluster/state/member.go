@@ -6,7 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Member is one member: a slot, combined with its entry in etcd's member list, its volume, its Pod and its probe.
+// Member is one etcd member: its name, combined with its entry in etcd's member list, its volume, its Pod and its
+// probe.
 type Member struct {
 	// Slot is the number in the member's name, stable across replacement.
 	Slot int
@@ -37,11 +38,11 @@ type Member struct {
 	RaftVoters RaftVoters
 	// Process says why etcd does not answer, such as being hung or busy. It is only checked while the member runs and does
 	// not answer.
-	Process Process
+	Process UnresponsiveProcess
 	// Certificates are the certificates that the member was seen serving.
 	Certificates ServedCertificates
 	// Peer says whether the leader hears from the member, when it does not answer the operator.
-	Peer Peer
+	Peer LeaderConnection
 	// PeerStuck is how much longer, at most, the leader may keep a connection to a member that it no longer hears from.
 	// etcd closes the connection under a lock when the member is removed, and all writes wait for that (rafthttp,
 	// Transport.RemovePeer).
@@ -57,10 +58,10 @@ type Member struct {
 	Links map[uint64]bool
 	// MetricsTooLarge reports whether the last metrics from the member's Pod exceeded the operator's limits.
 	MetricsTooLarge bool
-	// Hash is the hash of the member's data. It is nil except during a corruption alarm and for Cluster.ToCompare.
+	// Hash is the hash of the member's data. It is nil except during a corruption alarm and for Cluster.VotersToHash.
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.
-	Defragmentation Operation
+	Defragmentation BackgroundOperation
 	// CleanStop is the UID of the member's latest Pod if the operator saw that Pod's etcd shut down cleanly, and otherwise
 	// empty.
 	CleanStop types.UID
@@ -80,12 +81,13 @@ type Member struct {
 type Health int
 
 const (
-	// Unhealthy members do not serve, or are not sealed yet.
+	// Unhealthy members do not serve, or have only just started, and are not yet barred from starting on an empty volume.
 	Unhealthy Health = iota
 	// Unknown members are unreachable although their Pods are ready. No change relies on such a member, and it is never
 	// removed for being unreachable.
 	Unknown
-	// Healthy members answered as themselves, follow the agreed leader, have applied their logs, and are sealed.
+	// Healthy members answered as themselves, follow the agreed leader, have applied their logs, and are barred from
+	// starting on an empty volume.
 	Healthy
 )
 
@@ -93,13 +95,15 @@ func (h Health) String() string {
 	return [...]string{"Unhealthy", "Unknown", "Healthy"}[h]
 }
 
-// Sealed reports whether the member's Pod and records are marked as having run, so that the member can never again
-// start with an empty volume under its ID.
-func (m Member) Sealed() bool { return m.Pod != nil && m.Pod.Sealed && m.RecordedStarted() }
+// IsBarredFromEmptyStart reports whether the member's Pod and records are marked as having run, so that the member can
+// never again start with an empty volume under its ID.
+func (m Member) IsBarredFromEmptyStart() bool {
+	return m.Pod != nil && m.Pod.Sealed && m.IsRecordedAsStarted()
+}
 
-// RecordedStarted reports whether an annotation on the member's PVC, or on its Pod with ephemeral storage, says that
-// the member has run.
-func (m Member) RecordedStarted() bool {
+// IsRecordedAsStarted reports whether an annotation on the member's PVC, or on its Pod with ephemeral storage, says
+// that the member has run.
+func (m Member) IsRecordedAsStarted() bool {
 	if m.Volume != nil {
 		return m.Volume.Started
 	}
@@ -108,7 +112,7 @@ func (m Member) RecordedStarted() bool {
 
 // NeverAnswered reports whether the member has never responded. Started proves less: a new member publishes its
 // name before it receives the snapshot.
-func (m Member) NeverAnswered() bool { return !m.RecordedStarted() && !m.Probe.Answered }
+func (m Member) NeverAnswered() bool { return !m.IsRecordedAsStarted() && !m.Probe.Answered }
 
 // Retiring reports whether the member's removal was recorded, and is not finished or withdrawn.
 func (m Member) Retiring() bool {
@@ -118,8 +122,9 @@ func (m Member) Retiring() bool {
 	return m.Pod != nil && m.Pod.Retiring
 }
 
-// Surge reports whether the member is an extra voter that temporarily stands in for members that are being relocated.
-func (m Member) Surge() bool {
+// IsTemporaryExtraVoter reports whether the member is an extra voter that temporarily stands in for members that are
+// being relocated.
+func (m Member) IsTemporaryExtraVoter() bool {
 	if m.Volume != nil {
 		return m.Volume.Surge
 	}
@@ -191,7 +196,7 @@ type Volume struct {
 	Slot     int
 	// Generation is the bootstrap attempt that the volume belongs to; see Latch.Generation.
 	Generation int64
-	// Token and Size repeat the latch, so that a lost latch can be restored.
+	// Token and Size are copies from the latch ConfigMap, so that it can be recreated if it is lost.
 	Token     string
 	Size      int
 	ClusterID uint64
@@ -256,11 +261,11 @@ type Volume struct {
 	// administrator changed it. It is 0 if not recorded yet.
 	SizeInSpec int64
 	// Growth is the status of the volume's expansion.
-	Growth Growth
-	// Copies records the temporary files of defragmentations; see Member.Copies.
-	Copies Copies
-	// SlowRestart records the restarts for being slow, and DefragmentationRestart the defragmentations. The latter's
-	// Target is set from the restart until the member may have clients again.
+	Growth VolumeExpansion
+	// Copies records the temporary files of defragmentations; see Member.DefragmentationLeftovers.
+	Copies DefragmentationLeftovers
+	// SlowRestart records the restarts for being slow, and DefragmentationRestart the defragmentations.
+	// DefragmentationRestart.Target is set from the restart until the member may have clients again.
 	SlowRestart            Backoff
 	DefragmentationRestart Backoff
 }
@@ -275,18 +280,21 @@ type NodeDrain struct {
 	ZoneDown bool
 }
 
-// Rebound reports whether the PVC is no longer bound to the PersistentVolume that it recorded, so its data may be an
-// older copy. A PVC that is restored from a snapshot is not bound at all until a Pod uses it. One from another
-// namespace counts too, whatever it is bound to.
-func (v Volume) Rebound() bool {
+// IsReboundToOtherPV reports whether the PVC is no longer bound to the PersistentVolume that it recorded, so its data
+// may be an older copy. A PVC that is restored from a snapshot is not bound at all until a Pod uses it. One from
+// another namespace counts too, whatever it is bound to.
+func (v Volume) IsReboundToOtherPV() bool {
 	return v.CopiedFrom != "" || (v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume)
 }
 
 // NeverBound reports whether the PVC has never had a PersistentVolume, and so holds no data.
-func (v Volume) NeverBound() bool { return v.PersistentVolume == "" && !v.Rebound() && !v.Started }
+func (v Volume) NeverBound() bool {
+	return v.PersistentVolume == "" && !v.IsReboundToOtherPV() && !v.Started
+}
 
-// Rebound reports whether the member's PVC is now bound to another PersistentVolume, whose data may be an older copy.
-func (m Member) Rebound() bool { return m.Volume != nil && m.Volume.Rebound() }
+// IsReboundToOtherPV reports whether the member's PVC is now bound to another PersistentVolume, whose data may be an
+// older copy.
+func (m Member) IsReboundToOtherPV() bool { return m.Volume != nil && m.Volume.IsReboundToOtherPV() }
 
 // CopiedFrom is the namespace from which the members' PVCs were copied; empty if they were created here.
 func (c *Cluster) CopiedFrom() string {

@@ -18,7 +18,7 @@ func TestOnlyHost_MustTakePods(t *testing.T) {
 		"out of service": {state.Node{Ready: true, OutOfService: true}, ""},
 	} {
 		c := &state.Cluster{Placement: state.Placement{Nodes: map[string]state.Node{"a": row.node}}}
-		if got := c.OnlyHost(state.Volume{PV: &state.PV{Hosts: []string{"a"}}}); got != row.want {
+		if got := c.OnlyNodeForVolume(state.Volume{PV: &state.PV{Hosts: []string{"a"}}}); got != row.want {
 			t.Errorf("%s: room must be made on %q, want %q", name, got, row.want)
 		}
 	}

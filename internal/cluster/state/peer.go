@@ -7,12 +7,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 )
 
-// Peer says whether the leader hears from a member (etcd's metric etcd_network_active_peers).
-type Peer int
+// LeaderConnection says whether the leader hears from a member (etcd's metric etcd_network_active_peers).
+type LeaderConnection int
 
 const (
 	// PeerUnknown means that the leader was not asked, or could not be.
-	PeerUnknown Peer = iota
+	PeerUnknown LeaderConnection = iota
 	// PeerInactive means that the leader hears nothing from the member.
 	PeerInactive
 	// PeerActive means that the leader is connected to the member, so it runs.
@@ -27,15 +27,15 @@ type Hash struct {
 	Compacted int64
 }
 
-// CountAgreeingVoters returns the size of the largest group of voters with equal hashes, ignoring those with a
+// CountVotersWithSameHash returns the size of the largest group of voters with equal hashes, ignoring those with a
 // corruption alarm.
-func (c *Cluster) CountAgreeingVoters() int {
-	_, voters := c.largestGroup()
+func (c *Cluster) CountVotersWithSameHash() int {
+	_, voters := c.mostCommonHash()
 	return voters
 }
 
-// largestGroup is the hash that most voters share, and how many do.
-func (c *Cluster) largestGroup() (shared Hash, most int) {
+// mostCommonHash is the hash that most voters share, and how many do.
+func (c *Cluster) mostCommonHash() (shared Hash, most int) {
 	votes := map[Hash]int{}
 	for _, m := range c.Voters() {
 		if m.Hash == nil || c.HasCorruptAlarm(m.ID) {
@@ -49,16 +49,16 @@ func (c *Cluster) largestGroup() (shared Hash, most int) {
 	return shared, most
 }
 
-// MatchesMajority reports whether the member holds the data that a majority of the voters holds.
-func (c *Cluster) MatchesMajority(m Member) bool {
-	shared, voters := c.largestGroup()
+// HashMatchesMajority reports whether the member holds the data that a majority of the voters holds.
+func (c *Cluster) HashMatchesMajority(m Member) bool {
+	shared, voters := c.mostCommonHash()
 	return m.Hash != nil && *m.Hash == shared && voters >= quorum.Majority(c.VoterCount())
 }
 
-// DiffersFromMajority reports whether the member's data differs from the data of a majority of the voters at the same
-// revision.
-func (c *Cluster) DiffersFromMajority(m Member) bool {
-	shared, voters := c.largestGroup()
+// HashDiffersFromMajority reports whether the member's data differs from the data of a majority of the voters at the
+// same revision.
+func (c *Cluster) HashDiffersFromMajority(m Member) bool {
+	shared, voters := c.mostCommonHash()
 	return m.Hash != nil && m.Hash.Value != shared.Value && m.Hash.Revision == shared.Revision &&
 		m.Hash.Compacted == shared.Compacted && voters >= quorum.Majority(c.VoterCount())
 }

@@ -11,20 +11,20 @@ import (
 
 // Problem returns what keeps the member from serving and may need an administrator; nil if no cause is known.
 func (c *Cluster) Problem(m Member) *reasons.Problem {
-	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy || c.foundNoPeer(&m) {
+	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy || c.foundNoPeerToJoin(&m) {
 		return nil
 	}
 	p := m.findStartProblem()
 	switch {
 	case c.runsWrongImage(&m):
 		p = new(reasons.WrongImage.With(fmt.Sprintf("etcd %s, but spec.version asks for %s", m.Probe.Version, m.Pod.Version)))
-	case m.refusesPeers():
-		p = new(reasons.DiffersFromPeers.Problem().Do(c.adviseOnDifference()))
+	case m.failedCorruptionCheck():
+		p = new(reasons.DiffersFromPeers.Problem().Do(c.adviseOnInconsistentData()))
 	case p == nil, m.Volume == nil:
 	case p.Cause == reasons.NoFreeVolume:
-		p = new(c.adviseFreeing(*p, m.Volume))
-	case p.Cause == reasons.NoRoom && c.OnlyHost(*m.Volume) != "":
-		p = new(p.Do(reasons.MakeRoomAtVolume.With(c.OnlyHost(*m.Volume))))
+		p = new(c.adviseOnFreeingVolume(*p, m.Volume))
+	case p.Cause == reasons.NoRoom && c.OnlyNodeForVolume(*m.Volume) != "":
+		p = new(p.Do(reasons.MakeRoomAtVolume.With(c.OnlyNodeForVolume(*m.Volume))))
 	case p.Cause == reasons.VolumeNotEmpty:
 		location := m.Volume.PV.describeLocation(m.Volume.PersistentVolume)
 		p = new(p.Do(reasons.EmptyVolume.With(location, c.Object.Namespace, m.Name)))
@@ -35,9 +35,9 @@ func (c *Cluster) Problem(m Member) *reasons.Problem {
 	return new(p.Of(m.Name))
 }
 
-// OnlyHost returns the node of a local volume, where no new node helps a Pod that lacks room. It is empty if other
-// nodes may attach the volume, and if that node takes no Pods anyway: a lack of room is then about other nodes.
-func (c *Cluster) OnlyHost(v Volume) string {
+// OnlyNodeForVolume returns the node of a local volume, where no new node helps a Pod that lacks room. It is empty if
+// other nodes may attach the volume, and if that node takes no Pods anyway: a lack of room is then about other nodes.
+func (c *Cluster) OnlyNodeForVolume(v Volume) string {
 	if v.PV == nil || v.PV.Zonal || v.PV.Excluded || len(v.PV.Hosts) != 1 {
 		return ""
 	}
@@ -58,17 +58,17 @@ func (c *Cluster) LingeringProblems(m Member) []reasons.Problem {
 		return nil
 	}
 	var list []reasons.Problem
-	for _, w := range c.Remembered().MemberProblems[m.Name] {
-		if m.mayStillHave(w) {
+	for _, w := range c.ReportedWaits().MemberProblems[m.Name] {
+		if m.mayStillHaveProblem(w) {
 			list = append(list, w.Problem)
 		}
 	}
 	return list
 }
 
-// mayStillHave reports whether the member is between two attempts to run, so that its Pod shows neither a cause nor
-// that the problem is gone.
-func (m *Member) mayStillHave(w MemberProblem) bool {
+// mayStillHaveProblem reports whether the member is between two attempts to run, so that its Pod shows neither the
+// cause of the reported problem w nor that the problem is gone.
+func (m *Member) mayStillHaveProblem(w MemberProblem) bool {
 	switch p := m.Pod; {
 	case p != nil && p.Problem != nil && !p.Problem.Vague:
 		return false
@@ -115,9 +115,9 @@ func (v *Volume) Problem() *reasons.Problem {
 	}
 }
 
-// foundNoPeer reports whether a new member has exited only because no other member was serving when it tried to join.
-// The kubelet's next attempt succeeds once one is.
-func (c *Cluster) foundNoPeer(m *Member) bool {
+// foundNoPeerToJoin reports whether a new member has exited only because no other member was serving when it tried to
+// join. The kubelet's next attempt succeeds once one is.
+func (c *Cluster) foundNoPeerToJoin(m *Member) bool {
 	exit := m.Pod.LastExit
 	if exit == nil || m.Pod.Sealed || !m.NeverAnswered() || !strings.Contains(exit.Message, noPeerMark) ||
 		(m.Pod.Problem != nil && m.Pod.Problem.Cause.Reason != reasons.CrashLoop.Reason) {
@@ -128,18 +128,18 @@ func (c *Cluster) foundNoPeer(m *Member) bool {
 	})
 }
 
-// refusesPeers reports whether etcd refuses to start because its data differs from a peer's.
-func (m *Member) refusesPeers() bool {
+// failedCorruptionCheck reports whether etcd refuses to start because its data differs from a peer's.
+func (m *Member) failedCorruptionCheck() bool {
 	return !m.Probe.Answered && !m.Pod.Running && m.Pod.LastExit != nil &&
 		strings.Contains(m.Pod.LastExit.Message, DiffersFromPeers)
 }
 
-// adviseOnDifference is the advice for inconsistent data. Without a quorum, the corrupt member may be the only one that
-// runs, and keep all others from starting. It must not be deleted before its data is known to be wrong, because any
-// volume may be needed to regain a quorum. A member that refuses to start logs its own hash at its last revision, and
-// the hash of each peer that differs there (server/etcdserver/corrupt.go, InitialCheck). Hashes from other members can
-// be compared with it only at that revision.
-func (c *Cluster) adviseOnDifference() reasons.Action {
+// adviseOnInconsistentData is the advice for inconsistent data. Without a quorum, the corrupt member may be the only
+// one that runs, and keep all others from starting. It must not be deleted before its data is known to be wrong,
+// because any volume may be needed to regain a quorum. A member that refuses to start logs its own hash at its last
+// revision, and the hash of each peer that differs there (server/etcdserver/corrupt.go, InitialCheck). Hashes from
+// other members can be compared with it only at that revision.
+func (c *Cluster) adviseOnInconsistentData() reasons.Action {
 	if c.Etcd.Serving {
 		return reasons.DeleteWrongData
 	}

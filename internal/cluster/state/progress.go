@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Process is what the operator found out about a running etcd that does not answer on its client port.
-type Process struct {
+// UnresponsiveProcess is what the operator found out about a running etcd that does not answer on its client port.
+type UnresponsiveProcess struct {
 	// HungSince is when etcd began accepting connections without replying to the liveness check; zero if it is not hung.
 	HungSince time.Time
 	// EmptySince is when etcd became idle without ever having received data; zero otherwise.
@@ -19,21 +19,22 @@ type Process struct {
 }
 
 // Hung reports whether the process failed its latest liveness check.
-func (p Process) Hung() bool { return !p.HungSince.IsZero() }
+func (p UnresponsiveProcess) Hung() bool { return !p.HungSince.IsZero() }
 
-// Milestones names each state that the cluster and its parts are in. Reaching one for the first time is progress.
+// ProgressMilestones names each state that the cluster and its parts are in. Reaching a state for the first time is
+// progress.
 //
 // Completed steps do not measure progress: an operator could recreate a crashing Pod every minute forever. So a
 // milestone leaves out whatever changes in such a loop: Pod UIDs, restart counts, and the IDs of members that never
 // became healthy voters.
-func (c *Cluster) Milestones() []string {
+func (c *Cluster) ProgressMilestones() []string {
 	list := []string{fmt.Sprint("spec ", c.Object.Generation), fmt.Sprint("serving ", c.Etcd.Serving, c.Etcd.Alarms)}
 	if l := c.Latch; l != nil {
 		list = append(list, fmt.Sprint("latch ", BaseToken(l.Token), l.Formed, l.Version, l.Snapshots))
 	}
-	committed := c.highestCommitted()
+	committed := c.highestCommitIndex()
 	for _, m := range c.Members {
-		list = append(list, m.listMilestones(committed)...)
+		list = append(list, m.listProgressMilestones(committed)...)
 	}
 	list = append(list, fmt.Sprint("members ", len(c.Members), c.VoterCount()))
 	for _, p := range c.Leftovers.Pods {
@@ -54,7 +55,7 @@ func (c *Cluster) Milestones() []string {
 // longestLag is the base-2 logarithm of a lag that no member reaches, because the leader sends a snapshot first.
 const longestLag = 32
 
-func (m Member) listMilestones(committed uint64) []string {
+func (m Member) listProgressMilestones(committed uint64) []string {
 	var list []string
 	reached := func(what ...any) { list = append(list, fmt.Sprintln(m.Name, what)) }
 	for worse := range m.Health + 1 { // include the worse states, so that falling back to one is not progress

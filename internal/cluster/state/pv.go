@@ -31,12 +31,12 @@ type PV struct {
 	Skewed bool
 	// Move says where the member would have to go in the current rollout. It is nil unless the spec has new anti-affinity
 	// or spread constraints, and the member could not restart with them on its node.
-	Move *Move
+	Move *PredictedNodeChange
 }
 
-// Move is the prediction for a member that has to change nodes, because a rollout adds anti-affinity or spread
-// constraints.
-type Move struct {
+// PredictedNodeChange is the prediction for a member that has to change nodes, because a rollout adds anti-affinity or
+// spread constraints.
+type PredictedNodeChange struct {
 	// Nodes selects the nodes that can attach the member's volume; nil if all can.
 	Nodes *corev1.NodeSelector
 	// Blocked reports whether no existing node is known to accept the member's new Pod.
@@ -52,11 +52,14 @@ type Move struct {
 	NodeClosed bool
 }
 
-// MustMove reports whether the member on this volume must change nodes in the current rollout. The PV may be nil.
-func (d *PV) MustMove() bool { return d != nil && d.Move != nil }
+// MustChangeNode reports whether the member on this volume must change nodes in the current rollout. The PV may be nil.
+func (d *PV) MustChangeNode() bool { return d != nil && d.Move != nil }
 
-// IsSkewed reports whether the required spread would leave the member no node for a new Pod; see PV.Skewed.
-func (m Member) IsSkewed() bool { return m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Skewed }
+// IsBlockedByMaxSkew reports whether the required spread constraints would leave the member no node for a new Pod; see
+// PV.Skewed.
+func (m Member) IsBlockedByMaxSkew() bool {
+	return m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Skewed
+}
 
 // IsZonal reports whether the volume is known to be attachable to several nodes, such as those of a zone.
 func (d *PV) IsZonal() bool { return d != nil && d.Zonal }
@@ -64,8 +67,8 @@ func (d *PV) IsZonal() bool { return d != nil && d.Zonal }
 // IsLocal reports whether the volume is known to be tied to a single node, and so to be deleted with that machine.
 func (d *PV) IsLocal() bool { return d != nil && !d.Gone && !d.Zonal }
 
-// NoNode reports whether no node exists to which the volume can be attached.
-func (d *PV) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
+// HasNoNodeToAttach reports whether no node exists to which the volume can be attached.
+func (d *PV) HasNoNodeToAttach() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
 
 // OnLocalVolume reports whether the member's volume is known to be local.
 func (m Member) OnLocalVolume() bool { return m.Volume != nil && m.Volume.PV.IsLocal() }
@@ -90,7 +93,7 @@ func (v Volume) WhyAtRisk() string {
 		return why
 	case v.PV != nil && v.PV.Terminating:
 		return "the PersistentVolume of its PVC " + v.Name + " is being deleted"
-	case v.PV.NoNode():
+	case v.PV.HasNoNodeToAttach():
 		return "there is no node where its PVC " + v.Name + " can be attached"
 	default:
 		return ""

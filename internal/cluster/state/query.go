@@ -12,7 +12,7 @@ func (c *Cluster) Voters() []Member {
 	return slices.DeleteFunc(slices.Clone(c.Members), func(m Member) bool { return m.Learner })
 }
 
-// HealthyVoters are the Voters that are proven healthy.
+// HealthyVoters are the Voters that the observation has shown to be healthy.
 func (c *Cluster) HealthyVoters() []Member {
 	return slices.DeleteFunc(c.Voters(), func(m Member) bool { return m.Health != Healthy })
 }
@@ -43,7 +43,7 @@ func (c *Cluster) Learner() *Member {
 func (c *Cluster) DowngradeTarget() string {
 	for _, m := range c.Members {
 		follows := c.Etcd.Leader != 0 && m.Probe.Leader == c.Etcd.Leader
-		if c.Answers(m) && follows && m.Probe.DowngradeTarget != "" {
+		if c.RespondsAsItself(m) && follows && m.Probe.DowngradeTarget != "" {
 			return m.Probe.DowngradeTarget
 		}
 	}
@@ -60,9 +60,9 @@ func (c *Cluster) MemberByID(id uint64) *Member {
 	return nil
 }
 
-// HasTraceOf reports whether any trace of the member with this ID remains: an entry in etcd's list (with any peer URL),
-// a Pod, or a volume that is not retired.
-func (c *Cluster) HasTraceOf(id uint64) bool {
+// HasTraceOfMember reports whether any trace of the member with this ID remains: an entry in etcd's list (with any peer
+// URL), a Pod, or a PVC that is not marked as belonging to a removed member.
+func (c *Cluster) HasTraceOfMember(id uint64) bool {
 	return c.MemberByID(id) != nil ||
 		slices.ContainsFunc(c.Etcd.Unmanaged, func(m UnmanagedMember) bool { return m.ID == id }) ||
 		slices.ContainsFunc(c.Leftovers.Pods, func(p Pod) bool { return p.MemberID == id }) ||
@@ -87,23 +87,24 @@ func (c *Cluster) AllVotersHealthy() bool {
 	return len(c.Members) > 0
 }
 
-// UnhealthyVoters returns a text that names the unhealthy voters, and gives each reason once; empty when all are.
-func (c *Cluster) UnhealthyVoters() string {
+// DescribeUnhealthyVoters returns a text that names the unhealthy voters, and gives each reason once; empty when all
+// voters are healthy.
+func (c *Cluster) DescribeUnhealthyVoters() string {
 	var unhealthy []Member
 	for _, m := range c.Voters() {
 		if m.Health != Healthy {
 			unhealthy = append(unhealthy, m)
 		}
 	}
-	return Summarize(unhealthy)
+	return SummarizeMemberProblems(unhealthy)
 }
 
 // maxReasons is how many different reasons a summary names. Every member also has its own message in the status.
 const maxReasons = 2
 
-// Summarize says what is wrong with the members, naming each reason once. Members that respond come last, because their
-// problem usually follows from those that do not.
-func Summarize(members []Member) string {
+// SummarizeMemberProblems says what is wrong with the members, naming each reason once. Members that respond come last,
+// because their problem usually follows from those that do not.
+func SummarizeMemberProblems(members []Member) string {
 	members = slices.Clone(members)
 	slices.SortStableFunc(members, func(a, b Member) int {
 		switch {
@@ -145,29 +146,30 @@ func (c *Cluster) HasForeignObject(kind, name string) bool {
 	return slices.ContainsFunc(c.Leftovers.Foreign, func(o ForeignObject) bool { return o.Kind == kind && o.Name == name })
 }
 
-// SlotHeld reports whether the Pod of a former member still has the name that a new member in this slot needs.
-func (c *Cluster) SlotHeld(slot int) bool {
+// FormerPodHoldsOrdinal reports whether the Pod of a former member still has the name that a new member with this
+// number (slot) needs.
+func (c *Cluster) FormerPodHoldsOrdinal(slot int) bool {
 	holds := func(p Pod) bool { return p.Slot == slot }
 	return slices.ContainsFunc(c.Leftovers.Pods, holds) ||
 		slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool { return slices.ContainsFunc(r.Strays, holds) })
 }
 
-// SlotOccupied reports whether the slot (the number in a member's name) is used by a member, or by any Pod with that
+// IsOrdinalInUse reports whether the slot (the number in a member's name) is used by a member, or by any Pod with that
 // name.
-func (c *Cluster) SlotOccupied(slot int) bool {
-	return c.SlotHeld(slot) || c.HasForeignObject("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
+func (c *Cluster) IsOrdinalInUse(slot int) bool {
+	return c.FormerPodHoldsOrdinal(slot) || c.HasForeignObject("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
 		slices.ContainsFunc(c.Members, func(m Member) bool { return m.Slot == slot })
 }
 
-// FreeSlot returns the lowest unused number for a new member's name. Slots with a member Service come first, because
-// clients know those names.
-func (c *Cluster) FreeSlot() int {
+// NextFreeOrdinal returns the lowest unused number for a new member's name. Numbers that already have a member Service
+// come first, because clients know those names.
+func (c *Cluster) NextFreeOrdinal() int {
 	known := slices.Sorted(slices.Values(c.MemberServices))
-	if i := slices.IndexFunc(known, func(slot int) bool { return !c.SlotOccupied(slot) }); i >= 0 {
+	if i := slices.IndexFunc(known, func(slot int) bool { return !c.IsOrdinalInUse(slot) }); i >= 0 {
 		return known[i]
 	}
 	for slot := 0; ; slot++ {
-		if !c.SlotOccupied(slot) {
+		if !c.IsOrdinalInUse(slot) {
 			return slot
 		}
 	}

@@ -11,13 +11,14 @@ import (
 // QuorumLoss is the proof that a majority of the voters has permanently lost its data, and what remains to recover
 // from.
 type QuorumLoss struct {
-	// ID is a hash of ClusterID, the evidence and the source, so that approving one plan does not approve another.
+	// ID is a hash of ClusterID, the evidence of the loss and the chosen source of the data, so that approving one plan
+	// does not approve another.
 	ID        string `json:"id"`
 	ClusterID uint64 `json:"clusterID"`
-	// Survivors are the members that still have their data, in the order of their slots.
+	// Survivors are the members that still have their data, ordered by the number in their names.
 	Survivors []Survivor `json:"survivors,omitempty"`
 	// Missing are the voters whose data is gone or cannot be read.
-	Missing []Missing `json:"missing"`
+	Missing []MissingVoter `json:"missing"`
 	// Chosen is the ID of the survivor whose data is used; 0 if the data comes from an archive or a retained PVC, or if
 	// there is none.
 	Chosen uint64 `json:"chosen,omitempty"`
@@ -25,15 +26,15 @@ type QuorumLoss struct {
 	// if none is proposed. Earlier releases recorded neither.
 	Sources []DataSource `json:"sources,omitempty"`
 	Source  string       `json:"source,omitempty"`
-	// AnyVolume means that the user approved the best of the volumes that a backup tool has restored (Volume.Rebound),
-	// before they could be read.
+	// AnyVolume means that the user approved the best of the volumes that a backup tool has restored
+	// (Volume.IsReboundToOtherPV), before they could be read.
 	AnyVolume bool `json:"anyVolume,omitempty"`
 	// DropLeasedKeys is spec.recovery.leasedKeys at the time of the approval.
 	DropLeasedKeys bool `json:"dropLeasedKeys,omitempty"`
 	// InsteadOf identifies an earlier recovery from another source, which this recovery cancels, by its Reseed.To.
 	InsteadOf string `json:"insteadOf,omitempty"`
-	// Uninspected means that the members still run on rebound volumes, so the newest log is not known yet. No recovery
-	// begins from such a loss.
+	// Uninspected means that the members still run on PVCs that a backup tool has bound to other PersistentVolumes, so the
+	// newest log is not known yet. No recovery begins until the volumes have been inspected.
 	Uninspected bool `json:"-"`
 }
 
@@ -56,8 +57,8 @@ type Survivor struct {
 	Unstartable bool `json:"unstartable,omitempty"`
 }
 
-// Missing is a voter that has lost its data.
-type Missing struct {
+// MissingVoter is a voter that has lost its data.
+type MissingVoter struct {
 	// Name of the member, or its ID when the name is not known.
 	Name     string `json:"name"`
 	MemberID uint64 `json:"memberID"`
@@ -76,8 +77,8 @@ type Missing struct {
 	Why string `json:"why"`
 }
 
-// Rebound reports whether the data of any survivor came back on another PersistentVolume.
-func (l QuorumLoss) Rebound() bool {
+// HasSurvivorOnOtherPV reports whether the data of any survivor came back on another PersistentVolume.
+func (l QuorumLoss) HasSurvivorOnOtherPV() bool {
 	return slices.ContainsFunc(l.Survivors, func(s Survivor) bool { return s.Rebound })
 }
 
@@ -90,9 +91,9 @@ func (l QuorumLoss) ChosenSurvivor() *Survivor {
 	return &l.Survivors[i]
 }
 
-// OnlyAddedByHand reports whether all missing voters were added by hand, so that the cluster's own members have their
-// data.
-func (l QuorumLoss) OnlyAddedByHand() bool {
-	own := func(m Missing) bool { return m.Why != reasons.AddedByHand }
+// AllMissingWereAddedByHand reports whether all missing voters were added by hand, so that the cluster's own members
+// have their data.
+func (l QuorumLoss) AllMissingWereAddedByHand() bool {
+	own := func(m MissingVoter) bool { return m.Why != reasons.AddedByHand }
 	return len(l.Missing) > 0 && !slices.ContainsFunc(l.Missing, own)
 }

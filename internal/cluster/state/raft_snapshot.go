@@ -17,8 +17,9 @@ import (
 //   - One after each membership change drops that change. Until it is saved, no member gets a lower snapshot-count.
 
 const (
-	// maxPadding is the highest snapshot-count that is reached by adding entries. It is etcd's default. Above it, the
-	// cluster version is lowered for a few seconds, which also forces a snapshot but needs all members.
+	// maxPadding is the highest snapshot-count at which the operator forces a snapshot by adding empty entries to the raft
+	// log. It is etcd's default. Above it, the cluster version is lowered for a few seconds, which also forces a snapshot
+	// but needs all members.
 	maxPadding = 10000
 	// downgradePatience is how long lowering the cluster version may take, before the operator adds log entries instead.
 	// etcd's monitor runs every 4 s.
@@ -27,7 +28,7 @@ const (
 	SnapshotDowngrade = "3.5"
 )
 
-// RaftSnapshot is the latch's record of the snapshot that all voters must save. Its JSON is a stored format.
+// RaftSnapshot is the latch ConfigMap's record of the snapshot that all voters must save. Its JSON is a stored format.
 type RaftSnapshot struct {
 	// Voters identifies the membership that the snapshot must include.
 	Voters string `json:"voters"`
@@ -44,7 +45,7 @@ type RaftSnapshot struct {
 
 // SnapshotTask is what to do next, so that all voters save a snapshot.
 type SnapshotTask struct {
-	// Record is what the latch should hold.
+	// Record is what the latch ConfigMap should hold.
 	Record RaftSnapshot
 	// Entries is the number of entries to add to the log. Until Record.FirstSaved, a repair adds them before its step.
 	Entries uint64
@@ -61,24 +62,24 @@ func (c *Cluster) SnapshotTask() SnapshotTask {
 	switch {
 	case !c.Etcd.Listed || len(healthy) == 0:
 		return t
-	case !c.mayForgetVoters(), slices.ContainsFunc(c.Members, c.ExceedsSnapshotCount):
+	case !c.mayHaveStaleVotersBug(), slices.ContainsFunc(c.Members, c.ExceedsMaxSnapshotCount):
 		return SnapshotTask{}
-	case t.Record.Voters == "" && !c.versionLogged(healthy):
+	case t.Record.Voters == "" && !c.isClusterVersionInRaftLog(healthy):
 		return t
 	}
 	t.Record = c.currentSnapshotRecord()
 	if t.Record.Index == 0 {
 		return t
 	}
-	unsaved := slices.ContainsFunc(healthy, func(m Member) bool { return !t.Record.savedBy(m) })
+	unsaved := slices.ContainsFunc(healthy, func(m Member) bool { return !t.Record.isSavedBy(m) })
 	switch {
 	case !unsaved && c.AllVotersHealthy():
 		t.Record = RaftSnapshot{Voters: t.Record.Voters, Count: c.highestSnapshotCount(), FirstSaved: true}
 	case !unsaved, t.Record.FirstSaved && c.Learner() != nil: // the promotion will need a new snapshot
 	case t.Record.Count > maxPadding:
-		c.forceLargeSnapshot(&t)
+		c.forceSnapshotByDowngrade(&t)
 	default:
-		c.padLog(&t)
+		c.requestFillerRaftEntries(&t)
 	}
 	return t
 }
@@ -108,14 +109,14 @@ func (c *Cluster) MaxSnapshotCount() int64 {
 	return maxPadding
 }
 
-// ExceedsSnapshotCount reports whether the member must restart with MaxSnapshotCount before an upgrade.
-func (c *Cluster) ExceedsSnapshotCount(m Member) bool {
+// ExceedsMaxSnapshotCount reports whether the member must restart with MaxSnapshotCount before an upgrade.
+func (c *Cluster) ExceedsMaxSnapshotCount(m Member) bool {
 	return m.Pod != nil && m.Pod.SnapshotCount > maxPadding && c.MaxSnapshotCount() != 0
 }
 
-// mayForgetVoters reports whether a member has a release with the bug releases.StaleVoters, or is about to be upgraded
-// to one. A downgrade saves a snapshot by itself.
-func (c *Cluster) mayForgetVoters() bool {
+// mayHaveStaleVotersBug reports whether a member has a release with the bug releases.StaleVoters, or is about to be
+// upgraded to one. A downgrade saves a snapshot by itself.
+func (c *Cluster) mayHaveStaleVotersBug() bool {
 	affected := releases.StaleVoters.Affects
 	return slices.ContainsFunc(c.Members, func(m Member) bool {
 		if m.Pod == nil {
@@ -126,9 +127,9 @@ func (c *Cluster) mayForgetVoters() bool {
 	})
 }
 
-// versionLogged reports whether no cluster version below 3.6 is still to come in the log. etcd logs 3.0 first if a
-// member is late, and only 3.6 reports a storage version.
-func (c *Cluster) versionLogged(healthy []Member) bool {
+// isClusterVersionInRaftLog reports whether no cluster version below 3.6 is still to come in the log. etcd logs 3.0
+// first if a member is late, and only 3.6 reports a storage version.
+func (c *Cluster) isClusterVersionInRaftLog(healthy []Member) bool {
 	if c.Etcd.ClusterVersion == "3.0" {
 		return releases.StaleVoters.Affects(healthy[0].Pod.Version)
 	}
@@ -160,36 +161,39 @@ func (c *Cluster) highestSnapshotCount() (count int64) {
 	return count
 }
 
-// currentSnapshotRecord is the latch's record, brought up to date with the voters and their flags.
+// currentSnapshotRecord is the latch ConfigMap's record, brought up to date with the voters and their flags.
 func (c *Cluster) currentSnapshotRecord() RaftSnapshot {
 	r := c.Latch.RaftSnapshot
 	if voters := c.formatMembership(); r.Voters != voters {
-		r = RaftSnapshot{Voters: voters, Index: c.highestCommitted(), FirstSaved: r.FirstSaved}
+		r = RaftSnapshot{Voters: voters, Index: c.highestCommitIndex(), FirstSaved: r.FirstSaved}
 	}
 	r.Count = max(c.MinSnapshotCount(), c.highestSnapshotCount())
 	return r
 }
 
-// savedAt is the applied index that proves a snapshot after Index. etcd saves one at the end of the batch that exceeds
-// the count, and the margin covers that batch and what was committed between reading the indexes and the member list.
-func (r RaftSnapshot) savedAt() uint64 {
+// indexThatProvesSnapshot is the applied index that proves a snapshot after Index. etcd saves one at the end of the
+// batch that exceeds the count, and the margin covers that batch and what was committed between reading the indexes and
+// the member list.
+func (r RaftSnapshot) indexThatProvesSnapshot() uint64 {
 	const margin = 100
 	return r.Index + uint64(r.Count) + margin
 }
 
-func (r RaftSnapshot) savedBy(m Member) bool {
-	return m.Probe.Applied >= r.savedAt() || (r.Downgraded && releases.Minor(m.Probe.StorageVersion) == SnapshotDowngrade)
+func (r RaftSnapshot) isSavedBy(m Member) bool {
+	return m.Probe.Applied >= r.indexThatProvesSnapshot() ||
+		(r.Downgraded && releases.Minor(m.Probe.StorageVersion) == SnapshotDowngrade)
 }
 
-// padLog asks for as many raft entries as are still missing to trigger a snapshot, after what clients have written.
-func (c *Cluster) padLog(t *SnapshotTask) {
-	t.Entries = t.Record.savedAt() - min(t.Record.savedAt(), c.highestCommitted())
+// requestFillerRaftEntries asks for as many raft entries as are still missing to trigger a snapshot, after what clients
+// have written.
+func (c *Cluster) requestFillerRaftEntries(t *SnapshotTask) {
+	t.Entries = t.Record.indexThatProvesSnapshot() - min(t.Record.indexThatProvesSnapshot(), c.highestCommitIndex())
 	t.Wait = !t.Record.FirstSaved
 }
 
-// forceLargeSnapshot lowers the cluster version instead of adding up to a million entries. No member can join
+// forceSnapshotByDowngrade lowers the cluster version instead of adding up to a million entries. No member can join
 // meanwhile, so only the first snapshot takes priority over scaling.
-func (c *Cluster) forceLargeSnapshot(t *SnapshotTask) {
+func (c *Cluster) forceSnapshotByDowngrade(t *SnapshotTask) {
 	r, enabled := &t.Record, c.DowngradeTarget() != ""
 	otherMinor := func(m Member) bool { return !releases.StaleVoters.Affects(m.Pod.Version) }
 	// A downgrade from a later minor version has saved a snapshot, and an upgrade to one needs none.
@@ -197,13 +201,13 @@ func (c *Cluster) forceLargeSnapshot(t *SnapshotTask) {
 	unconverted := func(m Member) bool { return releases.Minor(m.Probe.StorageVersion) != releases.Minor(m.Pod.Version) }
 	switch {
 	case !r.FirstSaved && !c.AllVotersHealthy() && c.VoterCount() > c.Replicas(): // a scale-down does not wait for all
-		c.padLog(t)
+		c.requestFillerRaftEntries(t)
 	case !c.AllVotersHealthy() || c.Learner() != nil || (enabled && !r.Downgraded) ||
 		slices.ContainsFunc(c.Members, later),
 		r.FirstSaved && (c.VoterCount() != c.Replicas() || slices.ContainsFunc(c.Members, otherMinor)):
 		r.Since = 0
 	case slices.ContainsFunc(c.Members, otherMinor), r.Since != 0 && c.Now.Sub(time.Unix(r.Since, 0)) > downgradePatience:
-		c.padLog(t)
+		c.requestFillerRaftEntries(t)
 	default:
 		if r.Since == 0 {
 			r.Since = c.Now.Unix()

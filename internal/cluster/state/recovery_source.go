@@ -11,10 +11,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
-// EmptySource is the name of the choice to start without data.
+// EmptySource is the source name with which the user chooses to recover from a quorum loss without any data.
 const EmptySource = "empty"
 
-// ArchivePrefix precedes the name of an archive among the sources.
+// ArchivePrefix precedes the name of an archive in the list of sources that a recovery could start from.
 const ArchivePrefix = "archive/"
 
 // DataSource is a volume or an archive from which a recovery could start. Its JSON is part of a stored format.
@@ -24,7 +24,8 @@ type DataSource struct {
 	State v1alpha1.SourceState `json:"state"`
 	// Reason says why the source cannot be used, or what else the user should know.
 	Reason string `json:"reason,omitempty"`
-	// Checked says whether the other sources confirm or contradict this one; see podresult.DataCheck.
+	// Checked says whether the other volumes and archives confirm or contradict this source's data; see
+	// podresult.DataCheck.
 	Checked string `json:"checked,omitempty"`
 	// ClusterID is the cluster whose data the source holds, or 0 if that is not known. Revisions are only comparable
 	// within one cluster.
@@ -47,8 +48,9 @@ type DataSource struct {
 	// Continued means that only recoveries lead from the source's cluster to the lost one, so that none of its data was
 	// discarded.
 	Continued bool `json:"continued,omitempty"`
-	// Rival is the other side of a known or possible fork, whose writes a recovery from this source gives up.
-	Rival Rival `json:"rival,omitzero"`
+	// Rival is set if the history of writes has, or may have, split in two (a fork). It names the other history, whose
+	// writes a recovery from this source gives up.
+	Rival ForkedHistory `json:"rival,omitzero"`
 	// Volume is set for a volume, whether or not it belongs to a member.
 	Volume *Survivor `json:"volume,omitempty"`
 	// Archive and Lineage are set for an archive.
@@ -56,15 +58,16 @@ type DataSource struct {
 	Lineage string                    `json:"lineage,omitempty"`
 }
 
-// Rival is one side of a fork: a history with writes that the other side lacks. The zero value means no fork.
-type Rival struct {
+// ForkedHistory is one of two histories of writes that have split (a fork), each with writes that the other lacks. The
+// zero value means no fork.
+type ForkedHistory struct {
 	// Source is the name of the DataSource that holds the history.
 	Source string `json:"source"`
-	// Lineage is set if that source is an archive, and a recovery would read another of the archive's lineages.
+	// Lineage is set if Source is an archive, and a recovery would read another of the archive's lineages.
 	Lineage string `json:"lineage,omitempty"`
 }
 
-func (r Rival) String() string {
+func (r ForkedHistory) String() string {
 	if r.Lineage != "" {
 		return podresult.LineageName(r.Lineage, r.Source)
 	}
@@ -88,7 +91,8 @@ type ArchiveSource struct {
 // RestoreArchive names the archive in spec.restore.from.archive. No EtcdArchive's name has a dot.
 const RestoreArchive = "spec.restore"
 
-// ChosenSource is the source whose data is used; nil if there is none, or the cluster starts empty.
+// ChosenSource is the volume or archive whose data the recovery uses; nil if there is none, or the cluster starts
+// empty.
 func (l QuorumLoss) ChosenSource() *DataSource {
 	for i, s := range l.Sources {
 		if s.Name == l.Source && s.Name != EmptySource {
@@ -101,7 +105,7 @@ func (l QuorumLoss) ChosenSource() *DataSource {
 	return nil
 }
 
-// SourceAheadOf is the source with the most writes that s lacks; nil if none is known to have any.
+// SourceAheadOf is the volume or archive with the most writes that s lacks; nil if none is known to have any.
 func (l QuorumLoss) SourceAheadOf(s DataSource) *DataSource {
 	var ahead *DataSource
 	highest := s.Revision
@@ -114,8 +118,9 @@ func (l QuorumLoss) SourceAheadOf(s DataSource) *DataSource {
 	return ahead
 }
 
-// BufferingArchive is an archive whose archiver holds writes that the chosen source lacks; nil if there is none.
-func (l QuorumLoss) BufferingArchive() *DataSource {
+// ArchiveWithUnstoredWrites is an archive whose archiver holds writes that the chosen source lacks; nil if there is
+// none.
+func (l QuorumLoss) ArchiveWithUnstoredWrites() *DataSource {
 	chosen := l.ChosenSource()
 	for i, s := range l.Sources {
 		if s.Buffered > 0 && (chosen == nil || s.Buffered > chosen.Revision) {
@@ -144,12 +149,13 @@ func (r *Reseed) ReadsBackupPVC() bool {
 	return r.Restore != nil && r.Restore.Archive.Destination.Volume != nil
 }
 
-// IsReseedAbandoned reports whether the user has approved another source in place of r.
+// IsReseedAbandoned reports whether the recovery r is canceled, because the user has approved a recovery from another
+// volume or archive in its place.
 func (c *Cluster) IsReseedAbandoned(r *Reseed) bool {
 	return slices.ContainsFunc(c.Reseeds, func(next *Reseed) bool { return next != r && next.Loss.InsteadOf == r.To })
 }
 
-// VolumeByUID finds a member's volume or a retained one; nil if there is none.
+// VolumeByUID finds a member's PVC, or one of the kept PVCs in Retained; nil if there is none.
 func (c *Cluster) VolumeByUID(uid types.UID) *Volume {
 	for _, m := range c.Members {
 		if m.Volume != nil && m.Volume.UID == uid {
@@ -162,17 +168,18 @@ func (c *Cluster) VolumeByUID(uid types.UID) *Volume {
 	return nil
 }
 
-// SalvageVersion is the etcd release with which a recovery reads a volume: the desired one, unless the volume records
-// another minor version. That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
-func (c *Cluster) SalvageVersion(v *Volume) string {
+// EtcdVersionToReadVolume is the etcd release with which a recovery reads a volume: the desired one, unless the volume
+// records another minor version. That includes a reverted upgrade, because etcd's cluster version can no longer be
+// determined.
+func (c *Cluster) EtcdVersionToReadVolume(v *Volume) string {
 	if v != nil && v.Version != "" && releases.Minor(v.Version) != releases.Minor(c.Version()) {
 		return v.Version
 	}
 	return c.Version()
 }
 
-// WouldIgnoreRetained reports whether a new cluster would start without the data that a PVC with a member's name may
-// hold.
-func (c *Cluster) WouldIgnoreRetained() bool {
+// WouldIgnoreRetainedPVCs reports whether a new cluster would start without the data that a PVC with a member's name
+// may hold.
+func (c *Cluster) WouldIgnoreRetainedPVCs() bool {
 	return len(c.Retained) > 0 && c.IsNew() && c.MayStartEmpty()
 }

@@ -3,8 +3,8 @@ package state
 import "k8s.io/apimachinery/pkg/types"
 
 // Reseed is the record of a restore, a recovery or a takeover. All three work alike: a Pod copies data to a new volume,
-// and the latch switches to a new cluster that starts on it. Its stored record and its steps are named after the
-// recovery.
+// and the latch ConfigMap switches to a new cluster that starts on it. Its stored record and its steps are named after
+// the recovery.
 type Reseed struct {
 	// UID and ResourceVersion identify the ConfigMap that holds the record, and Object is its name.
 	UID             types.UID
@@ -38,10 +38,11 @@ type Reseed struct {
 	Volume *Volume
 	// SeedPod is the Pod that copies the data to Volume; nil when there is none.
 	SeedPod *SeedPod
-	// Former are the lost cluster's volumes that are not yet marked as kept, after the latch has switched to the new
-	// cluster.
+	// Former are the lost cluster's volumes that are not yet marked as kept, after the latch ConfigMap has switched to the
+	// new cluster.
 	Former []Volume
-	// Strays are Pods on the lost cluster's volumes. An operator that had not seen the recovery yet started them.
+	// Strays are Pods that still run on the lost cluster's volumes. They were started by an operator process that had not
+	// seen the recovery yet.
 	Strays []Pod
 }
 
@@ -60,21 +61,24 @@ func (r *Reseed) ID() string {
 // lost its PersistentVolume.
 func (r *Reseed) HasVolume() bool { return r.Volume != nil && r.Volume.WhyUnusable() == "" }
 
-// Seeded reports whether the data is on the new volume and recorded there.
+// HasDataOnNewVolume reports whether the data is on the new volume and recorded there.
 // Invariant: nothing stops or switches for data on a volume that no member can start on.
-func (r *Reseed) Seeded() bool { return r.HasVolume() && r.Volume.Started }
+func (r *Reseed) HasDataOnNewVolume() bool { return r.HasVolume() && r.Volume.Started }
 
-// Outgrown is the size of the database if the seed Pod has found that it needs a larger volume, and otherwise 0.
-func (r *Reseed) Outgrown() int64 {
+// OversizedDatabaseBytes is the size of the database if the Pod that copies the data has found that it needs a larger
+// volume, and otherwise 0.
+func (r *Reseed) OversizedDatabaseBytes() int64 {
 	if r.SeedPod == nil || r.SeedPod.Report == nil {
 		return 0
 	}
 	return r.SeedPod.Report.Outgrown
 }
 
-// Switched reports whether the latch belongs to the new cluster. Generations are not compared, because the bootstrap of
-// an empty cluster may have been restarted.
-func (r *Reseed) Switched(l *Latch) bool { return l != nil && BaseToken(l.Token) == BaseToken(r.To) }
+// HasReplacedOldCluster reports whether the latch ConfigMap belongs to the new cluster. The numbers of the bootstrap
+// attempts are not compared, because the bootstrap of an empty cluster may have been restarted.
+func (r *Reseed) HasReplacedOldCluster(l *Latch) bool {
+	return l != nil && BaseToken(l.Token) == BaseToken(r.To)
+}
 
 // ActiveReseed returns the restore, recovery or takeover whose new cluster has not replaced the former one yet; nil if
 // there is none.

@@ -19,18 +19,22 @@ type Restore struct {
 	Asked v1alpha1.RestoreSpec `json:"asked"`
 	// Archive is the resolved location of the backup.
 	Archive v1alpha1.ArchiveLocation `json:"archive"`
-	// Lineage is the history that holds the EtcdBackup's copy. Only earlier releases set it.
+	// Lineage identifies the sequence of revisions in the archive that holds the EtcdBackup's data. Only earlier releases
+	// set it.
 	Lineage string `json:"lineage,omitempty"`
 	// Adopt is set if the data comes from a running etcd instead of a backup. Then the fields above are empty.
 	Adopt *TakeoverOrigin `json:"adopt,omitempty"`
 }
 
-// NeverLaunched reports whether no member of the latch's cluster can have run.
-func (c *Cluster) NeverLaunched() bool { return c.Latch != nil && c.Latch.NeverLaunched() }
+// NeverLaunchedMembers reports whether a bootstrap has begun, but none of its members can have run.
+func (c *Cluster) NeverLaunchedMembers() bool {
+	return c.Latch != nil && c.Latch.NeverLaunchedMembers()
+}
 
 // IsNew reports whether the cluster has never run, and is not the empty cluster that a recovery was approved to start.
 func (c *Cluster) IsNew() bool {
-	return c.NeverLaunched() && !slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool { return r.Switched(c.Latch) })
+	return c.NeverLaunchedMembers() &&
+		!slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool { return r.HasReplacedOldCluster(c.Latch) })
 }
 
 // MayStartEmpty reports whether the cluster is new, and its spec lets it start without data.
@@ -55,13 +59,15 @@ func (c *Cluster) WantsRestore() bool {
 	return spec != nil && !c.RestoreHasBegun() && (c.IsNew() || !spec.StartsIfEmpty())
 }
 
-// SelectsByRevision reports whether a restore asks for the newest state or a revision, and not for a time or a backup.
-func SelectsByRevision(spec *v1alpha1.RestoreSpec) bool {
+// RestoreSelectsByRevision reports whether a restore asks for the newest state or a revision, and not for a time or a
+// backup.
+func RestoreSelectsByRevision(spec *v1alpha1.RestoreSpec) bool {
 	return spec != nil && (spec.To == nil || (spec.To.Time == nil && spec.To.BackupName == nil))
 }
 
-// Restores reports whether the record r restores the data that spec selects: the same source and the same target.
-func (r *Reseed) Restores(spec *v1alpha1.RestoreSpec) bool {
+// RestoresSameDataAs reports whether the record r restores the data that spec selects: the same source and the same
+// target.
+func (r *Reseed) RestoresSameDataAs(spec *v1alpha1.RestoreSpec) bool {
 	return r.FetchesData() && spec != nil && equality.Semantic.DeepEqual(r.Restore.Asked.From, spec.From) &&
 		equality.Semantic.DeepEqual(r.Restore.Asked.To, spec.To)
 }
@@ -70,5 +76,5 @@ func (r *Reseed) Restores(spec *v1alpha1.RestoreSpec) bool {
 // the restore began with. Removing the approval cancels a restore, and an approval for another cluster ID requests the
 // same data again. No other field matters.
 func (r *Reseed) RequestedBy(spec *v1alpha1.RestoreSpec) bool {
-	return r.Restores(spec) && ptr.Equal(r.Restore.Asked.Replaces, spec.Replaces)
+	return r.RestoresSameDataAs(spec) && ptr.Equal(r.Restore.Asked.Replaces, spec.Replaces)
 }

@@ -17,9 +17,10 @@ type Slowness struct {
 	Outlier bool
 	// Episodes counts how often the member has recently become an outlier.
 	Episodes int32
-	// Recovering means that an outlier's reads have been on time for a minute.
+	// Recovering means that the reads through a member that was an Outlier have been on time for a minute.
 	Recovering bool
-	// Failing is how long an outlier has kept clients waiting; zero if that has ended, or if it has no clients.
+	// Failing is how long a member that is an Outlier has kept clients waiting; zero if that has ended, or if it has no
+	// clients.
 	Failing time.Duration
 	// LateNow means that the member also kept clients waiting in this observation.
 	LateNow bool
@@ -28,21 +29,23 @@ type Slowness struct {
 	Suspected bool
 }
 
-// RecoveryTime is how long an outlier must answer on time to get clients again. It doubles with each relapse.
-func (s Slowness) RecoveryTime() time.Duration {
+// TimeUntilClientsReturn is how long a member that was far slower than the others must answer on time to get clients
+// again. The time doubles whenever the member becomes slow again.
+func (s Slowness) TimeUntilClientsReturn() time.Duration {
 	return 5 * time.Minute << min(max(s.Episodes-1, 0), 3)
 }
 
 // Slow reports whether the member is known to be slow.
 func (m Member) Slow() bool { return m.Slowness.Cause != "" }
 
-// Clients is the value of the Pod label by which Services select while a member is avoided.
-type Clients string
+// ClientTrafficLabel is the value of the Pod label by which Services select while the operator keeps clients away from
+// a member.
+type ClientTrafficLabel string
 
 const (
 	// ClientsAllowed keeps the Pod in the Services for clients while another member is avoided.
-	ClientsAllowed Clients = "allowed"
+	ClientsAllowed ClientTrafficLabel = "allowed"
 	// ClientsClosing marks the Pod of an avoided member that may still have client connections. The Pod that replaces it
 	// has no label.
-	ClientsClosing Clients = "closing"
+	ClientsClosing ClientTrafficLabel = "closing"
 )

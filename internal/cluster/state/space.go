@@ -38,12 +38,12 @@ func (c *Cluster) KeepRevisions() int64 {
 	return ptr.Deref(c.Maintenance().KeepRevisions, defaultKeepRevisions)
 }
 
-// CompactionRevision is where a compaction must end so that this many revisions stay readable. With one, that is the
-// latest revision, which also frees the values that it deleted. During a NOSPACE alarm no write follows a deletion.
+// CompactionRevision is where a compaction must end so that this many revisions stay readable. With keep = 1, that is
+// the latest revision, which also frees the values that it deleted. During a NOSPACE alarm no write follows a deletion.
 func CompactionRevision(latest, keep int64) int64 { return latest - keep + 1 }
 
-// Growth is the status of a volume expansion.
-type Growth struct {
+// VolumeExpansion is the status of a volume expansion.
+type VolumeExpansion struct {
 	// Waiting is what the expansion is waiting for, as Kubernetes reports it; empty if it reports nothing.
 	Waiting string
 	// Failed reports whether Waiting is a failure that Kubernetes retries and that the user should know about.
@@ -71,8 +71,8 @@ func (v Volume) UsableBytes() int64 {
 	return v.Request
 }
 
-// Operation is what the operator remembers of a long call to a member that it runs in the background.
-type Operation struct {
+// BackgroundOperation is what the operator remembers of a long call to a member that it runs in the background.
+type BackgroundOperation struct {
 	// Running reports whether the call is in progress.
 	Running bool
 	// Ended is when the last call ended; zero when none has since the operator started.
@@ -81,8 +81,8 @@ type Operation struct {
 	Err string
 }
 
-// History is how many old revisions etcd keeps.
-type History struct {
+// RevisionHistory is how many old revisions etcd keeps.
+type RevisionHistory struct {
 	// Known reports whether etcd was asked.
 	Known bool
 	// Revision is etcd's latest revision.
@@ -119,9 +119,10 @@ func (c *Cluster) Fragmented(m Member) bool {
 		100*m.UnusedBytes() >= m.Probe.DBSize*int64(ptr.Deref(o.UnusedPercent, defaultUnusedPercent))
 }
 
-// Copies are the temporary files that remain on a volume when the member is killed during a defragmentation. etcd 3.7
-// never deletes them; other minor versions do on startup (server/etcdserver/api/snap/snapshotter.go, cleanupSnapdir).
-type Copies struct {
+// DefragmentationLeftovers are the temporary files that remain on a volume when the member is killed during a
+// defragmentation. etcd 3.7 never deletes them; other minor versions do on startup
+// (server/etcdserver/api/snap/snapshotter.go, cleanupSnapdir).
+type DefragmentationLeftovers struct {
 	// Left is an upper bound on their total size, in bytes.
 	Left int64
 	// Begun is the size of the copy that a defragmentation has begun in Container, and may not have finished.
@@ -129,21 +130,21 @@ type Copies struct {
 	Container string
 }
 
-// Copies returns the leftover files on the member's volume. No defragmentation may be in progress.
-func (m Member) Copies() Copies {
+// DefragmentationLeftovers returns the leftover files on the member's volume. No defragmentation may be in progress.
+func (m Member) DefragmentationLeftovers() DefragmentationLeftovers {
 	if m.Volume == nil || m.Pod == nil || !releases.LeftoverCopies.Affects(m.Probe.Version) {
-		return Copies{}
+		return DefragmentationLeftovers{}
 	}
 	left := m.Volume.Copies.Left
 	if m.Volume.Copies.Container != m.Pod.ContainerID {
 		left += m.Volume.Copies.Begun
 	}
-	return Copies{Left: left}
+	return DefragmentationLeftovers{Left: left}
 }
 
-// WindowOpens is when the maintenance window is next open: now, unless the spec sets one. An invalid window is reported
-// elsewhere.
-func (c *Cluster) WindowOpens() (opens time.Time, known bool) {
+// NextMaintenanceWindow is when the maintenance window is next open: now, unless the spec sets one. An invalid window
+// is reported elsewhere.
+func (c *Cluster) NextMaintenanceWindow() (opens time.Time, known bool) {
 	win, err := window.Parse(c.Maintenance().Window, c.Now)
 	if err != nil {
 		return time.Time{}, false

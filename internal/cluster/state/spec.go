@@ -22,8 +22,8 @@ func (c *Cluster) Replicas() int { return ReplicasOf(c.Object) }
 // ReplicasOf returns spec.replicas or its default, for code that has no observation.
 func ReplicasOf(c *v1alpha1.EtcdCluster) int { return int(ptr.Deref(c.Spec.Replicas, 3)) }
 
-// MinReady is how long the other voters must have been ready before a rollout stops one.
-func (c *Cluster) MinReady() time.Duration {
+// MinReadyDuration is how long the other voters must have been ready before a rollout stops one.
+func (c *Cluster) MinReadyDuration() time.Duration {
 	return time.Duration(ptr.Deref(c.Object.Spec.MinReadySeconds, v1alpha1.DefaultMinReadySeconds)) * time.Second
 }
 
@@ -35,12 +35,13 @@ func (c *Cluster) Version() string {
 	case c.Latch != nil && c.Latch.Version != "":
 		return c.Latch.Version
 	default:
-		return cmp.Or(c.formerVersion(), c.DefaultVersion)
+		return cmp.Or(c.lastRunEtcdVersion(), c.DefaultVersion)
 	}
 }
 
-// formerVersion is the etcd version that the cluster ran before it lost its latch ConfigMap; empty for a new cluster.
-func (c *Cluster) formerVersion() string {
+// lastRunEtcdVersion is the etcd version that the cluster ran before it lost its latch ConfigMap; empty for a new
+// cluster.
+func (c *Cluster) lastRunEtcdVersion() string {
 	if served := c.LastReport().Version; served != "" {
 		return served
 	}

@@ -17,25 +17,25 @@ func (m Member) NodeName() string {
 	}
 }
 
-// CrowdedNode is the node that holds a majority of the voters; empty if none does.
-func (c *Cluster) CrowdedNode() string { return c.majorityIn(Member.NodeName) }
+// NodeWithVoterMajority is the node that holds a majority of the voters; empty if none does.
+func (c *Cluster) NodeWithVoterMajority() string { return c.placeWithVoterMajority(Member.NodeName) }
 
 // MajorityZone is the zone that holds a majority of the voters; empty if none does.
 func (c *Cluster) MajorityZone() string {
-	return c.majorityIn(func(m Member) string { return c.Nodes[m.NodeName()].Zone })
+	return c.placeWithVoterMajority(func(m Member) string { return c.Nodes[m.NodeName()].Zone })
 }
 
-// CrowdedZone is MajorityZone, unless the nodes have too few zones to avoid that.
-func (c *Cluster) CrowdedZone() string {
+// AvoidableMajorityZone is MajorityZone, unless the nodes have too few zones to avoid that.
+func (c *Cluster) AvoidableMajorityZone() string {
 	if c.Zones < spreadOver {
 		return ""
 	}
 	return c.MajorityZone()
 }
 
-// majorityIn returns the node or zone that holds a majority of the voters. It is empty for fewer than three voters,
-// which cannot be spread, and for a hibernated cluster.
-func (c *Cluster) majorityIn(placeOf func(Member) string) string {
+// placeWithVoterMajority returns the node or zone that holds a majority of the voters. It is empty for fewer than three
+// voters, which cannot be spread, and for a hibernated cluster.
+func (c *Cluster) placeWithVoterMajority(placeOf func(Member) string) string {
 	voters := c.Voters()
 	if len(voters) < spreadOver || c.Hibernated() {
 		return ""

@@ -11,7 +11,7 @@ const (
 	// VotersSuspect means that the member has a symptom of stale voters, but not for long yet.
 	VotersSuspect
 	// VotersStale means that the member's raft has other members than etcd lists, or that a symptom of that has lasted.
-	// The latch remembers that.
+	// The latch ConfigMap remembers that.
 	VotersStale
 )
 

@@ -11,13 +11,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// Supply is where the new PVCs of a StorageClass get their volumes. The zero value means from a provisioner, or that it
-// was not read.
-type Supply struct {
+// VolumeSupply is where the new PVCs of a StorageClass get their volumes. The zero value means from a provisioner, or
+// that it was not read.
+type VolumeSupply struct {
 	// Static reports whether the class has no provisioner, so that only existing PersistentVolumes can be bound.
 	Static bool
-	// Classless means that the default StorageClass is not known, and that these volumes have no class. A PVC can bind
-	// them only if there is no default.
+	// Classless means that the cluster's default StorageClass is not known, and that the listed PersistentVolumes have no
+	// class. A PVC can bind them only if there is no default class.
 	Classless bool
 	// Available are the volumes that can be bound now. Released are those that were last used by a cluster of this name,
 	// and still hold its data.
@@ -31,9 +31,9 @@ type UnboundPV struct {
 	PV
 }
 
-// CountFitting counts the available volumes of at least this size. If nodes are given, one of them must be able to
-// attach the volume.
-func (s Supply) CountFitting(size int64, nodes ...string) int {
+// CountFittingVolumes counts the available volumes of at least this size. If nodes are given, one of them must be able
+// to attach the volume.
+func (s VolumeSupply) CountFittingVolumes(size int64, nodes ...string) int {
 	count := 0
 	for _, pv := range s.Available {
 		usable := func(node string) bool { return slices.Contains(pv.Hosts, node) }
@@ -73,9 +73,9 @@ func (d *PV) describeLocation(name string) string {
 	return fmt.Sprintf("PersistentVolume %s (%s on node %s)", name, d.Path, d.Hosts[0])
 }
 
-// adviseFreeing says how to free one of the cluster's former volumes for v. It does so only while healthy voters have
-// all data, because otherwise that volume may hold the last good copy.
-func (c *Cluster) adviseFreeing(p reasons.Problem, v *Volume) reasons.Problem {
+// adviseOnFreeingVolume adds advice to p on how to free one of the cluster's former volumes for the PVC v. The advice
+// is given only while healthy voters have all data, because otherwise that volume may hold the last good copy.
+func (c *Cluster) adviseOnFreeingVolume(p reasons.Problem, v *Volume) reasons.Problem {
 	released := slices.DeleteFunc(slices.Clone(c.Supplies[v.ActualStorageClass].Released), func(pv UnboundPV) bool {
 		return pv.Capacity < v.Request || !c.CanAttachElsewhere(&Volume{PV: &pv.PV}, "")
 	})
@@ -104,7 +104,7 @@ func (c *Cluster) FormerVolumes(class string) (removed, kept []string) {
 		switch {
 		case !v.Retired || v.Terminating || v.PersistentVolume == "" || v.ActualStorageClass != class:
 		case slices.Contains(removed, v.Name), slices.Contains(kept, v.Name):
-		case v.Evidence || v.Rebound() || i >= len(c.Leftovers.Volumes): // or from before a restore or recovery
+		case v.Evidence || v.IsReboundToOtherPV() || i >= len(c.Leftovers.Volumes): // or from before a restore or recovery
 			kept = append(kept, v.Name)
 		default:
 			removed = append(removed, v.Name)

@@ -24,7 +24,7 @@ func TestProblem_ReleasedVolumeIsEmptiedOnlyIfSafeAndUseful(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := tc.cluster.Build()
 			c.Nodes = map[string]state.Node{"a": tc.node}
-			c.Supplies = map[string]state.Supply{"local": {
+			c.Supplies = map[string]state.VolumeSupply{"local": {
 				Static: true, Released: []state.UnboundPV{{Name: "disk-a", Capacity: 1, PV: state.PV{Hosts: []string{"a"}}}},
 			}}
 			advice := c.Problem(state.Member{

@@ -9,7 +9,7 @@ import (
 )
 
 // DefaultMaxPause is the default of spec.adopt.maxPause. It is below the 120 s after which the liveness probe of
-// Bitnami's chart can restart a fenced Pod.
+// Bitnami's chart can restart a Pod whose writes the takeover has stopped.
 const DefaultMaxPause = 90 * time.Second
 
 // TakeoverOrigin names the running etcd that a restore takes over. Its JSON is part of a stored format.
@@ -23,41 +23,45 @@ type TakeoverOrigin struct {
 type Takeover struct {
 	// Trial is the trial copy that the user has approved. Invariant: it is recorded before a Pod can set the fence, so
 	// while it is nil, the source has only been read.
-	Trial *Trial `json:"trial,omitempty"`
+	Trial *TrialCopy `json:"trial,omitempty"`
 	// Fence is the member ID of the alarm with which the takeover stops the source's writes. It is recorded with Trial,
 	// because the spec that it follows from can change.
 	Fence uint64 `json:"fence,omitempty"`
-	// FencedAt is when the fence was set, and the source's writes began to pause.
+	// FencedAt is when the alarm that stops the source etcd's writes (the fence) was raised.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
-	// Copy describes the final copy, which was taken while the source was fenced.
+	// Copy describes the final copy, which was taken while the source etcd's writes were stopped.
 	Copy *podresult.SourceReport `json:"copy,omitempty"`
-	// LaterWrites reports whether the source was seen with writes after the switch, before the first member started.
+	// LaterWrites reports whether the source etcd was seen to have accepted writes after the switch to the copy, before
+	// the first member started.
 	LaterWrites bool `json:"laterWrites,omitempty"`
-	// Canceled says why the takeover was canceled, and Lifted whether the fence has been lifted since.
+	// Canceled says why the takeover was canceled, and Lifted whether the alarm that stopped the source etcd's writes has
+	// been cleared since.
 	Canceled string `json:"canceled,omitempty"`
 	Lifted   bool   `json:"lifted,omitempty"`
-	// Intact reports whether the source still had the fence after the takeover was canceled, and so all data before it.
-	// Its ID proves nothing: a source that lost its volumes comes back empty with the same one.
+	// Intact reports whether the source etcd still had the takeover's alarm after the takeover was canceled, which proves
+	// that it has all earlier data. The source's cluster ID proves nothing: an etcd that lost its volumes comes back empty
+	// with the same ID.
 	Intact bool `json:"intact,omitempty"`
-	// Return is the latest time at which the source proved, for a rollback, that it runs with its data.
-	Return *SourceReturn `json:"return,omitempty"`
-	// RolledBack reports whether the cluster was given up for the source after the switch. Invariant: it is recorded
-	// before the fence is lifted, and no member starts once it is. Resumed reports whether the fence has been lifted.
+	// Return is the latest time at which the source etcd proved, for a rollback, that it runs with its data.
+	Return *RollbackSourceProof `json:"return,omitempty"`
+	// RolledBack reports whether this cluster was given up, to return to the source etcd that it had replaced. Invariant:
+	// it is recorded before the fence is lifted, and no member starts once it is. Resumed reports whether the fence has
+	// been lifted.
 	RolledBack bool `json:"rolledBack,omitempty"`
 	Resumed    bool `json:"resumed,omitempty"`
 }
 
-// SourceReturn is the proof that the source of a takeover runs again with its data. Only then are the members stopped
-// for a rollback.
-type SourceReturn struct {
+// RollbackSourceProof is the proof that the source of a takeover runs again with its data. Only then are the members
+// stopped for a rollback.
+type RollbackSourceProof struct {
 	At time.Time `json:"at"`
 	// Generation is the EtcdCluster's metadata.generation. A rollback that is canceled and requested again needs a new
 	// proof.
 	Generation int64 `json:"generation"`
 }
 
-// Trial is the result of a takeover's trial copy, which only reads the source.
-type Trial struct {
+// TrialCopy is the result of a takeover's trial copy, which only reads the source.
+type TrialCopy struct {
 	podresult.SourceReport
 	Keys int       `json:"keys"`
 	At   time.Time `json:"at"`
@@ -65,20 +69,21 @@ type Trial struct {
 
 // TakeoverSource is what the operator itself has found out about the running etcd that a takeover replaces.
 type TakeoverSource struct {
-	// Problem says why the credentials cannot be read.
+	// Problem says why the credentials for the source etcd cannot be read.
 	Problem string
-	// Conflicts are foreign objects, such as the source's, with names that the cluster needs. They are only looked up
-	// before the consent.
+	// Conflicts are objects of other owners, such as the source etcd's, with names that the cluster needs. They are only
+	// looked up before the takeover is approved.
 	Conflicts []string
-	// Services are the aliases that a tool manages, and Needs the objects in the spec that one of those tools manages
-	// too. They are only looked up before the consent.
-	Services, Needs []ManagedObject
+	// Services are the aliases that a tool manages, and Needs the objects in the spec that one of those tools manages too.
+	// They are only looked up before the takeover is approved.
+	Services, Needs []ToolManagedObject
 	// Policies are the NetworkPolicies that would block the source's clients. They are only looked up between the trial
-	// and the consent.
-	Policies SourcePolicies
-	// Rejected is Kubernetes' answer to the first write of the switch that failed as a dry run; see plan.TakeoverObjects.
+	// copy and the approval.
+	Policies BlockingNetworkPolicies
+	// Rejected is Kubernetes' error for the first object of the takeover that it refused in a dry run; see
+	// plan.TakeoverObjects.
 	Rejected string
-	// Answering are the URLs at which the source may still serve clients.
+	// Answering are the URLs at which the source etcd may still serve clients.
 	Answering []string
 	// Stopping are the Answering URLs at which the source accepts no more connections, and only serves open streams.
 	Stopping []string
@@ -87,28 +92,29 @@ type TakeoverSource struct {
 	Unproven []string
 	// SilentSince is when this operator first found that no URL answers; zero while one does.
 	SilentSince time.Time
-	// Revision is the highest revision that the source has shown.
+	// Revision is the highest revision that the source etcd has reported.
 	Revision int64
 	// Answer is the source's state as its quorum confirmed it; nil if it was not asked, or if that failed with Err. Once
 	// there is a final copy, it is the last answer since then.
-	Answer *SourceAnswer
+	Answer *TakeoverSourceStatus
 	Err    string
-	// Returned reports whether the source responds again after the switch.
+	// Returned reports whether the source etcd responds again after this cluster has replaced it.
 	Returned bool
 }
 
-// SourcePolicies names the NetworkPolicies that would keep the source's clients from the members.
-type SourcePolicies struct {
+// BlockingNetworkPolicies names the NetworkPolicies that would keep the clients of the etcd that is being taken over
+// from the members.
+type BlockingNetworkPolicies struct {
 	Egress, Ingress []string
-	// Unknown says which could not be checked, and why.
+	// Unknown says which NetworkPolicies could not be checked, and why.
 	Unknown string
 }
 
-// ManagedObject is an object, such as "Service etcd", and the tool that manages it, such as "Helm release shop".
-type ManagedObject struct{ Object, By string }
+// ToolManagedObject is an object, such as "Service etcd", and the tool that manages it, such as "Helm release shop".
+type ToolManagedObject struct{ Object, By string }
 
-// SourceAnswer is the state of the etcd that is being taken over, as its quorum has confirmed it.
-type SourceAnswer struct {
+// TakeoverSourceStatus is the state of the etcd that is being taken over, as its quorum has confirmed it.
+type TakeoverSourceStatus struct {
 	// Fenced reports whether the source has the alarm with which this takeover stops writes. Alarms are its other alarms.
 	Fenced       bool
 	Alarms       []Alarm
@@ -116,9 +122,9 @@ type SourceAnswer struct {
 	AuthRevision uint64
 }
 
-// Trial returns the trial copy that the consent is for or, before the consent, the one that has just finished. It is
-// nil if there is none.
-func (r *Reseed) Trial() *Trial {
+// Trial returns the trial copy that the user has approved or, before the approval, the copy that has just finished. It
+// is nil if there is none.
+func (r *Reseed) Trial() *TrialCopy {
 	if r.Takeover.Trial != nil {
 		return r.Takeover.Trial
 	}
@@ -126,11 +132,12 @@ func (r *Reseed) Trial() *Trial {
 	if s == nil || s.Terminating || s.Report == nil || s.Report.Source == nil {
 		return nil
 	}
-	return &Trial{SourceReport: *s.Report.Source, Keys: s.Report.Digest.Keys, At: s.Ended.UTC()}
+	return &TrialCopy{SourceReport: *s.Report.Source, Keys: s.Report.Digest.Keys, At: s.Ended.UTC()}
 }
 
-// SourceMembers returns the members' own URLs, from the final copy or else from the trial.
-func (r *Reseed) SourceMembers() []string {
+// SourceMemberURLs returns the URLs of the individual members of the etcd that is being taken over, from the final copy
+// or else from the trial.
+func (r *Reseed) SourceMemberURLs() []string {
 	report := r.Takeover.Copy
 	if trial := r.Trial(); report == nil && trial != nil {
 		report = &trial.SourceReport
@@ -138,8 +145,9 @@ func (r *Reseed) SourceMembers() []string {
 	return report.MemberURLs()
 }
 
-// SourceURLs returns the URLs at which a Pod in the cluster's namespace has reached the source. They include the
-// members' own, because a fenced member can fail its readiness probe, and so drop out of its Service.
+// SourceURLs returns the URLs at which a Pod in the cluster's namespace has reached the etcd that is being taken over.
+// They include the members' own, because a member whose writes are stopped can fail its readiness probe, and so drop
+// out of its Service.
 func (r *Reseed) SourceURLs() []string {
 	trial := r.Trial()
 	if trial == nil {
@@ -151,7 +159,7 @@ func (r *Reseed) SourceURLs() []string {
 			urls = append(urls, url)
 		}
 	}
-	for _, url := range append(trial.MemberURLs(), r.SourceMembers()...) {
+	for _, url := range append(trial.MemberURLs(), r.SourceMemberURLs()...) {
 		if !slices.Contains(urls, url) {
 			urls = append(urls, url)
 		}
@@ -159,8 +167,8 @@ func (r *Reseed) SourceURLs() []string {
 	return urls
 }
 
-// IsTakeoverCanceled reports whether r is a takeover whose copy can never start, because the latch has begun another
-// bootstrap than the takeover's (r.From) without switching to the copy.
+// IsTakeoverCanceled reports whether r is a takeover whose copy can never start, because the latch ConfigMap has begun
+// another bootstrap than the takeover's (r.From) without switching to the copy.
 func (c *Cluster) IsTakeoverCanceled(r *Reseed) bool {
 	return r.Kind() == KindTakeover && c.Latch != nil && r.From != c.Latch.Token &&
 		(BaseToken(r.From) == BaseToken(c.Latch.Token) || r.Takeover.Lifted)
@@ -177,18 +185,19 @@ func (c *Cluster) Takeover() *Reseed {
 	}
 	var last *Reseed
 	for _, r := range c.Reseeds {
-		if r.Kind() == KindTakeover && r.Takeover.Copy != nil && c.Formed() && (last == nil || r.Switched(c.Latch)) {
+		if r.Kind() == KindTakeover && r.Takeover.Copy != nil && c.Formed() &&
+			(last == nil || r.HasReplacedOldCluster(c.Latch)) {
 			last = r
 		}
 	}
 	return last
 }
 
-// AwaitsFirstMember reports whether the latch has switched to the copy of r, but its first member has no Pod yet, or
-// waits for the holder's lock.
-func (c *Cluster) AwaitsFirstMember(r *Reseed) bool {
+// TakeoverAwaitsFirstMember reports whether the latch ConfigMap has switched to the copy of r, but its first member has
+// no Pod yet, or waits for the VolumeHolderPod to unlock the database file.
+func (c *Cluster) TakeoverAwaitsFirstMember(r *Reseed) bool {
 	waits := len(c.Pods()) == 0 || (c.Holder != nil && c.Holder.Locks && !c.Etcd.Serving)
-	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.Switched(c.Latch) && !r.Finished && waits
+	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.HasReplacedOldCluster(c.Latch) && !r.Finished && waits
 }
 
 // AsksRollBack reports whether spec.adopt.rollBack is set.
@@ -197,7 +206,7 @@ func (c *Cluster) AsksRollBack() bool {
 	return a != nil && a.RollBack != nil && *a.RollBack
 }
 
-// RollingBack reports whether the cluster returns, or has returned, to the source that it had replaced.
+// RollingBack reports whether the cluster returns, or has returned, to the etcd that it had replaced in a takeover.
 func (c *Cluster) RollingBack() bool {
 	r := c.Takeover()
 	return r != nil && r != c.ActiveReseed() && !c.IsTakeoverCanceled(r) && (r.Takeover.RolledBack || c.AsksRollBack())
@@ -211,10 +220,10 @@ func (c *Cluster) StoppedForRollBack() bool {
 	}
 	r := c.Takeover()
 	shown := r.Takeover.Return != nil && r.Takeover.Return.Generation == c.Object.Generation
-	return shown || r.Takeover.RolledBack || c.AwaitsFirstMember(r)
+	return shown || r.Takeover.RolledBack || c.TakeoverAwaitsFirstMember(r)
 }
 
-// MaxPause is how long the source may stay fenced.
+// MaxPause is how long a takeover may keep the source etcd's writes stopped (spec.adopt.maxPause).
 func (c *Cluster) MaxPause() time.Duration {
 	if a := c.Object.Spec.Adopt; a != nil && a.MaxPause != nil && a.MaxPause.Duration > 0 {
 		return a.MaxPause.Duration
@@ -222,7 +231,8 @@ func (c *Cluster) MaxPause() time.Duration {
 	return DefaultMaxPause
 }
 
-// PauseDeadline is when the takeover is canceled unless the source has stopped; zero before the fence.
+// PauseDeadline is when the takeover is canceled unless the source etcd has shut down; zero until that etcd's writes
+// are stopped.
 func (c *Cluster) PauseDeadline(r *Reseed) time.Time {
 	if r.Takeover.FencedAt.IsZero() {
 		return time.Time{}

@@ -18,22 +18,26 @@ type Canaries struct {
 	Spec string `json:"spec"`
 	// Members are the names of the canaries. There is at most one, unless they are Rescued.
 	Members []string `json:"members,omitempty"`
-	// Rescued means that the canaries were chosen because they cannot run with the proven template.
+	// Rescued means that the canaries were chosen because they cannot run with the last template that worked.
 	Rescued bool `json:"rescued,omitempty"`
 	// InOutage means that the spec was edited while the cluster did not serve, and that it has not served since.
 	InOutage bool `json:"inOutage,omitempty"`
-	// AwaitsNode means that the spec requires separation, and may ask for nodes. An earlier release that held such a
-	// rollout did not record this, so upgrading the operator stops no member.
+	// AwaitsNode means that the spec requires anti-affinity or spread constraints, and that the rollout may ask for new
+	// nodes. An earlier release that held such a rollout back did not record this, so upgrading the operator stops no
+	// member.
 	AwaitsNode bool `json:"awaitsNode,omitempty"`
-	// Attempt means that the canary's own Pod asks for a node, because Kubernetes has refused a placeholder.
+	// Attempt means that the member that tries the new template asks for a node with its own pending Pod, because
+	// Kubernetes has refused a placeholder Pod.
 	Attempt bool `json:"attempt,omitempty"`
-	// NoNodeFor is a hash of the required separation for which a canary got no node. It outlasts edits of the spec.
+	// NoNodeFor is a hash of the required anti-affinity and spread constraints with which a member got no node. It
+	// outlasts edits of the spec.
 	NoNodeFor string `json:"noNodeFor,omitempty"`
 	// Since is when the spec or the canaries last changed.
 	Since time.Time `json:"since"`
-	// Failure is why a canary last returned to the proven template; nil if none has.
+	// Failure is why a canary last returned to the template that had worked before; nil if none has.
 	Failure *v1alpha1.Wait `json:"failure,omitempty"`
-	// Failures counts the rollouts of this template in which a canary had to return to the proven template.
+	// Failures counts the rollouts of this template in which a canary had to return to the template that had worked
+	// before.
 	Failures int `json:"failures,omitempty"`
 }
 

@@ -14,9 +14,11 @@ import (
 // current time.
 var varyingParts = regexp.MustCompile(`:\d+(->)|(current time )\S+ `)
 
-// StripVarying removes the parts of a message that vary between attempts, so that repeated failures do not change the
-// status.
-func StripVarying(message string) string { return varyingParts.ReplaceAllString(message, "$1$2") }
+// StripVaryingErrorParts removes the parts of a message that vary between attempts, so that repeated failures do not
+// change the status.
+func StripVaryingErrorParts(message string) string {
+	return varyingParts.ReplaceAllString(message, "$1$2")
+}
 
 // Truncate shortens a text to limit bytes plus three dots. It cuts the middle, because errors put their cause last.
 func Truncate(text string, limit int) string { return reasons.Shorten(text, limit) }
@@ -67,7 +69,7 @@ func Abbreviate(names []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }
 
-// SizeMismatch says how many voters are wanted, and how many there are.
-func SizeMismatch(c *Cluster) string {
+// DescribeSizeMismatch says how many voters are wanted, and how many there are.
+func DescribeSizeMismatch(c *Cluster) string {
 	return fmt.Sprintf("the spec asks for %s, and etcd has %d", Count(c.Replicas(), "voter"), c.VoterCount())
 }

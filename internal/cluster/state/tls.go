@@ -37,7 +37,7 @@ func CertificateNames() []CertificateName {
 	return []CertificateName{PeerCertificate, ServerCertificate, ClientCertificate, OperatorCertificate}
 }
 
-// Side on which the certificate is used.
+// Side returns whether the certificate is for peer or client traffic.
 func (n CertificateName) Side() Side {
 	if n == PeerCertificate {
 		return PeerSide
@@ -49,7 +49,7 @@ func (n CertificateName) Side() Side {
 type TLS struct {
 	// Managed reports whether the operator is the CA. Otherwise the certificates come from external Secrets.
 	Managed bool
-	// Peer and Client are the CAs of the two sides.
+	// Peer and Client are the CAs for peer traffic and for client traffic.
 	Peer, Client CAState
 	// Certificates are the certificates that are published in Secrets, by name.
 	Certificates map[CertificateName]Certificate
@@ -57,12 +57,12 @@ type TLS struct {
 	AnyPeerName bool
 	// Trust is the name of the ConfigMap with the CA bundle that members should trust; empty while a CA is missing.
 	Trust string
-	// Trusts are the ConfigMaps that exist, by name.
-	Trusts map[string]Trust
-	// Users are the EtcdUsers that have Secrets with a certificate of the client side. They are known during a rotation
-	// of that side only.
+	// Trusts are the CA bundle ConfigMaps that exist, by name.
+	Trusts map[string]CABundleConfigMap
+	// Users are the EtcdUsers that have Secrets with a client certificate. They are only read during a rotation of the
+	// client CA.
 	Users []User
-	// Damaged are the trust ConfigMaps whose content does not match their name, with their resource versions.
+	// Damaged are the CA bundle ConfigMaps whose content does not match their name, with their resource versions.
 	Damaged map[string]string
 }
 
@@ -84,7 +84,8 @@ type CAState struct {
 	Bundle string
 	// Since is when the current phase of a rotation began.
 	Since time.Time
-	// ReloadBy is when the signer expires for those who loaded it before its renewal; zero if it was not renewed.
+	// ReloadBy is when the signing CA's certificate from before its renewal expires, so members and clients must have
+	// loaded the new one; zero if it was not renewed.
 	ReloadBy time.Time
 	// Rotation is the value of spec.tls.caRotation for which the CA was last rotated.
 	Rotation string
@@ -92,7 +93,7 @@ type CAState struct {
 	Recovery string
 }
 
-// User is an EtcdUser whose Secrets a rotation has to reach.
+// User is an EtcdUser whose Secrets must be updated when the client CA is rotated.
 type User struct {
 	// Name with its namespace: "shop/dns".
 	Name string
@@ -141,7 +142,7 @@ type Certificate struct {
 	Hosts []string
 	// NamedSerials are the serial numbers by which the certificate's chain names issuers; see pki.NamedSerials.
 	NamedSerials []string
-	// Issuer is the ID of the side's CA that the certificate chains to; empty if it chains to none of them.
+	// Issuer is the ID of the cluster's CA that the certificate chains to; empty if it chains to none of them.
 	Issuer string
 	// NotBefore is when the certificate becomes valid. NotAfter is the earliest expiry in its chain, including the
 	// intermediates and the CA. RenewAt is two thirds into the lifetime of the certificate that expires then.
@@ -185,10 +186,10 @@ type ExternalCertificate struct {
 	NotBefore, IssuersEnd time.Time
 }
 
-// Trust is a ConfigMap with the CA bundle that members trust. It is immutable, so a Pod that mounts it trusts exactly
-// those CAs.
-type Trust struct {
-	// Peer and Client are the fingerprints of the CA certificates of each side.
+// CABundleConfigMap is a ConfigMap with the CA bundle that members trust. It is immutable, so a Pod that mounts it
+// trusts exactly those CAs.
+type CABundleConfigMap struct {
+	// Peer and Client are the fingerprints of the CA certificates for peer traffic and for client traffic.
 	Peer, Client []string
 	// Identities identify the trusted CA certificates that have not expired; see CA.Identities.
 	Identities map[Side][]string
@@ -197,8 +198,8 @@ type Trust struct {
 	Created         time.Time
 }
 
-// Of returns the fingerprints of the CAs that are trusted on the side.
-func (t Trust) Of(side Side) []string {
+// Of returns the fingerprints of the CAs that are trusted for peer or client traffic.
+func (t CABundleConfigMap) Of(side Side) []string {
 	if side == PeerSide {
 		return t.Peer
 	}
@@ -235,19 +236,21 @@ func (t *TLS) Revision() string {
 // seen.
 type ServedCertificates struct{ Peer, Server string }
 
-// ServesCurrent reports whether the member was seen to serve the certificates that are published.
-func (t *TLS) ServesCurrent(m Member) bool {
+// ServesCurrentCertificates reports whether the member was seen to serve the certificates that are published.
+func (t *TLS) ServesCurrentCertificates(m Member) bool {
 	return m.Certificates.Peer == t.Certificates[PeerCertificate].Fingerprint &&
 		m.Certificates.Server == t.Certificates[ServerCertificate].Fingerprint
 }
 
-// ServesFormer reports whether the member was seen to serve another certificate than the one that is published.
-func (t *TLS) ServesFormer(m Member) bool {
+// ServesOutdatedCertificate reports whether the member was seen to serve another certificate than the one that is
+// published.
+func (t *TLS) ServesOutdatedCertificate(m Member) bool {
 	return (m.Certificates.Peer != "" && m.Certificates.Peer != t.Certificates[PeerCertificate].Fingerprint) ||
 		(m.Certificates.Server != "" && m.Certificates.Server != t.Certificates[ServerCertificate].Fingerprint)
 }
 
-// PodTrusts reports whether the Pod's etcd trusts the CA on the side. It is false if the Pod's CA bundle is unknown.
+// PodTrusts reports whether the Pod's etcd trusts the CA for peer or client traffic. It is false if the Pod's CA bundle
+// is unknown.
 func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
 	hasAll := func(has, wanted []string) bool {
 		return len(wanted) > 0 && !slices.ContainsFunc(wanted, func(id string) bool { return !slices.Contains(has, id) })
@@ -256,7 +259,8 @@ func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
 	return hasAll(trust.Of(side), ca.Certificates) || hasAll(trust.Identities[side], ca.Identities)
 }
 
-// IsSigner reports whether the CA is the side's signer, or a renewal of it that all members and clients accept already.
+// IsSigner reports whether ca is the CA that signs peer or client certificates, or a renewal of that CA that all
+// members and clients accept already.
 func (c *Cluster) IsSigner(side Side, ca CA) bool {
 	signer := c.TLS.CA(side).Signer
 	if ca.ID == signer.ID {
@@ -264,12 +268,12 @@ func (c *Cluster) IsSigner(side Side, ca CA) bool {
 	}
 	distrusts := func(p Pod) bool { return !c.TLS.PodTrusts(p, side, ca) }
 	return ca.SameAs(signer) && c.Now.Before(signer.NotAfter) && !slices.ContainsFunc(c.Pods(), distrusts) &&
-		!c.TLS.namesChangedSerial(side, signer, ca)
+		!c.TLS.certificateNamesChangedSerial(side, signer, ca)
 }
 
-// namesChangedSerial reports whether a certificate of the side, published or about to be, names a serial number that
-// only one of the CAs has. OpenSSL clients that have the other CA would reject it.
-func (t *TLS) namesChangedSerial(side Side, one, other CA) bool {
+// certificateNamesChangedSerial reports whether a peer or client certificate, published or about to be, names a serial
+// number that only one of the CAs has. OpenSSL clients that have the other CA would reject it.
+func (t *TLS) certificateNamesChangedSerial(side Side, one, other CA) bool {
 	changed := func(serial string) bool {
 		return slices.Contains(one.Serials, serial) != slices.Contains(other.Serials, serial)
 	}
@@ -285,19 +289,19 @@ func (t *TLS) namesChangedSerial(side Side, one, other CA) bool {
 	return false
 }
 
-// KnowsTrust reports whether the operator knows what the process of a Pod trusts.
-func (t *TLS) KnowsTrust(p Pod) bool {
+// KnowsTrustedCAs reports whether the operator knows what the process of a Pod trusts.
+func (t *TLS) KnowsTrustedCAs(p Pod) bool {
 	_, known := t.Trusts[p.Trust]
 	return known
 }
 
-// HasOutdatedTrust reports whether the Pod trusts a different CA bundle than the current one.
-func (t *TLS) HasOutdatedTrust(p Pod) bool { return t != nil && t.Trust != "" && p.Trust != t.Trust }
+// HasOutdatedCABundle reports whether the Pod trusts a different CA bundle than the current one.
+func (t *TLS) HasOutdatedCABundle(p Pod) bool { return t != nil && t.Trust != "" && p.Trust != t.Trust }
 
-// TrustWasRecreated reports whether the Pod's trust ConfigMap was recreated after the Pod was created. The Pod may have
-// mounted the old ConfigMap, and then keeps it forever, because a kubelet never rereads an immutable ConfigMap
+// CABundleWasRecreated reports whether the Pod's CA bundle ConfigMap was recreated after the Pod was created. The Pod
+// may have mounted the old ConfigMap, and then keeps it forever, because a kubelet never rereads an immutable ConfigMap
 // (kubernetes/pkg/kubelet/util/manager/watch_based_manager.go).
-func (t *TLS) TrustWasRecreated(p Pod) bool {
+func (t *TLS) CABundleWasRecreated(p Pod) bool {
 	return t != nil && t.Trusts[p.Trust].Created.After(p.Created)
 }
 

@@ -14,7 +14,7 @@ func certificatesOf(peer, server string) map[CertificateName]Certificate {
 }
 
 func TestUsable(t *testing.T) {
-	trusts := map[string]Trust{"demo-trust-1": {Peer: []string{"a"}, Client: []string{"b"}}}
+	trusts := map[string]CABundleConfigMap{"demo-trust-1": {Peer: []string{"a"}, Client: []string{"b"}}}
 	for name, tc := range map[string]struct {
 		tls  *TLS
 		want bool
@@ -51,7 +51,7 @@ func TestTLSRevision_ChangesWithRenewal(t *testing.T) {
 }
 
 func TestPodTrusts(t *testing.T) {
-	tls := &TLS{Trusts: map[string]Trust{"both": {Peer: []string{"old", "new"}, Client: []string{"c"}}}}
+	tls := &TLS{Trusts: map[string]CABundleConfigMap{"both": {Peer: []string{"old", "new"}, Client: []string{"c"}}}}
 	for name, tc := range map[string]struct {
 		pod  Pod
 		side Side
@@ -85,7 +85,7 @@ func TestOutdated(t *testing.T) {
 		"plain text":                             {nil, Pod{}, false},
 		"it was made before there was any trust": {wanted, Pod{}, true},
 	} {
-		if got := tc.tls.HasOutdatedTrust(tc.pod); got != tc.want {
+		if got := tc.tls.HasOutdatedCABundle(tc.pod); got != tc.want {
 			t.Errorf("%s: outdated is %t", name, got)
 		}
 	}
@@ -97,7 +97,7 @@ func TestServed(t *testing.T) {
 		{Peer: "p2", Server: "s2"}: true, {Peer: "p1", Server: "s2"}: false, {Peer: "p2", Server: "s1"}: false,
 		{Peer: "p2"}: false, {}: false,
 	} {
-		if got := tls.ServesCurrent(Member{Certificates: serves}); got != want {
+		if got := tls.ServesCurrentCertificates(Member{Certificates: serves}); got != want {
 			t.Errorf("%+v: served is %t", serves, got)
 		}
 	}

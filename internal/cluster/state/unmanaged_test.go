@@ -12,13 +12,13 @@ func TestUnmanaged_StoredFormat(t *testing.T) {
 		{ID: 0xbeef, PeerURLs: []string{"http://a:2380", "http://b:2380"}},
 		{ID: 0xf0, PeerURLs: []string{"https://c:2380"}},
 	}
-	if got := EncodeUnmanaged(voters); got != subject {
+	if got := EncodeUnmanagedMembers(voters); got != subject {
 		t.Errorf("encoded %q, want %q", got, subject)
 	}
-	if got := DecodeUnmanaged(subject); !reflect.DeepEqual(got, voters) {
+	if got := DecodeUnmanagedMembers(subject); !reflect.DeepEqual(got, voters) {
 		t.Errorf("decoded %v, want %v", got, voters)
 	}
-	if loss := (QuorumLoss{Missing: []Missing{{Why: "it was added by hand"}}}); !loss.OnlyAddedByHand() {
+	if loss := (QuorumLoss{Missing: []MissingVoter{{Why: "it was added by hand"}}}); !loss.AllMissingWereAddedByHand() {
 		t.Error("the stored reason of a missing voter is not recognized")
 	}
 }

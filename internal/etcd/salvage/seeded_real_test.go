@@ -146,7 +146,7 @@ func check(r podresult.DataReport, others ...podresult.DataReport) podresult.Dat
 	for i, other := range others {
 		reports[fmt.Sprint("other-", i)] = other
 	}
-	return podresult.CrossCheck(reports)["source"]
+	return podresult.CrossCheckSources(reports)["source"]
 }
 
 // try damages an image, inspects it, and salvages it if the inspection allows that.

@@ -86,7 +86,7 @@ func (j Job) takeUninspected(ctx context.Context, source *datadir.Source) (data 
 		return data, err
 	}
 	reports[j.Source] = data.inspected
-	checks := podresult.CrossCheck(reports)
+	checks := podresult.CrossCheckSources(reports)
 	data.check = checks[j.Source]
 	if len(data.check.ContradictedBy)+len(data.check.DisputedBy) > 0 {
 		return data, Refuse(errors.New(data.check.String()))

@@ -97,7 +97,7 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 				t.Errorf("the trial reports %+v", r)
 			}
 			if r.LargestValue != 5009 || r.Quota != 2<<30 || r.Hosts != nil || !slices.Contains(r.Advertised, s.members[0].ClientURL) {
-				t.Errorf("for clients, the trial reports %+v", r.ClientView)
+				t.Errorf("for clients, the trial reports %+v", r.ClientVisibleSettings)
 			}
 			s.untouched(restore, 0)
 
@@ -276,6 +276,6 @@ func TestTrial_ReportsServerCertificate(t *testing.T) {
 	must(t, err)
 	if r := report.Source; !slices.Equal(r.Hosts, []string{"127.0.0.1"}) || r.Quota != 50000000 ||
 		!slices.Equal(r.Issuers, []string{pki.Fingerprint(issuer)}) {
-		t.Errorf("the trial reports %+v", r.ClientView)
+		t.Errorf("the trial reports %+v", r.ClientVisibleSettings)
 	}
 }

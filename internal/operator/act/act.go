@@ -60,7 +60,7 @@ func (e *Executor) confirmAndExecute(ctx context.Context, c *state.Cluster, step
 	if err != nil {
 		return err
 	}
-	if steps.NeedsLiveConfirmation(step) {
+	if steps.NeedsRecheckWithoutCache(step) {
 		live, err := e.dryRunAndConfirmStep(ctx, c, step)
 		if err != nil {
 			return err

@@ -74,5 +74,6 @@ func describeRefusal(err error) string {
 		known = p.Message
 	}
 	return state.Truncate(
-		state.StripVarying(cmp.Or(known, sortedAPIErrorMessage(err), "no reason is given")), state.MaxMessage)
+		state.StripVaryingErrorParts(cmp.Or(known, sortedAPIErrorMessage(err), "no reason is given")),
+		state.MaxMessage)
 }

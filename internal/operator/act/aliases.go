@@ -28,7 +28,7 @@ func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s ste
 		names = append(names, d.Name)
 		err := w.apply(ctx, d)
 		if failed = errors.Join(failed, err); !a.DNSProbe && isLastingRejection(err) {
-			why := ", because Kubernetes rejects its endpoints: " + state.StripVarying(err.Error())
+			why := ", because Kubernetes rejects its endpoints: " + state.StripVaryingErrorParts(err.Error())
 			cutOff = append(cutOff, reasons.ClientsCutOff.With(a.Name+why).About(a.Name).Blocking())
 		}
 	}

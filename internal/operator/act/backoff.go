@@ -13,7 +13,7 @@ import (
 
 // addAttemptToBackoff adds an attempt to the backoff in an annotation.
 func addAttemptToBackoff(obj metav1.Object, annotation string, now time.Time, target string) {
-	next := state.BackoffIn(obj.GetAnnotations(), annotation).Next(now, target)
+	next := state.ParseBackoff(obj.GetAnnotations(), annotation).Next(now, target)
 	obj.SetAnnotations(state.WithBackoff(obj.GetAnnotations(), annotation, next))
 }
 

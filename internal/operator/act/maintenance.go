@@ -89,7 +89,7 @@ func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *
 	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) {
 		count(v)
 		if releases.LeftoverCopies.Affects(m.Probe.Version) {
-			copies := m.Copies()
+			copies := m.DefragmentationLeftovers()
 			copies.Begun, copies.Container = m.Probe.DBSizeInUse, m.Pod.ContainerID
 			member.RecordCopies(v, copies)
 		}

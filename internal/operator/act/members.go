@@ -81,7 +81,7 @@ func recordLaunchedMembers(ctx context.Context, w *writer, c *state.Cluster, ids
 		return &latch, nil
 	}
 	latch.Launched = slices.DeleteFunc(slices.Clone(latch.Launched), func(id uint64) bool {
-		return !c.HasTraceOf(id)
+		return !c.HasTraceOfMember(id)
 	})
 	latch.Launched = append(latch.Launched, ids...)
 	cm := records.Latch(w.cluster, latch)
@@ -210,7 +210,7 @@ func checkVolumeUsable(ctx context.Context, w *writer, l steps.Launch) error {
 	if err != nil {
 		return fmt.Errorf("read the annotations of the PVC: %w", err)
 	}
-	if v.UID != l.VolumeUID || v.Retired || v.Terminating || v.Rebound() {
+	if v.UID != l.VolumeUID || v.Retired || v.Terminating || v.IsReboundToOtherPV() {
 		return fmt.Errorf("PVC %s: %w", l.Volume, errChanged)
 	}
 	if metadata.SecureURL(v.PeerURL) && metadata.PlainURL(l.Incarnation.PeerURL) {

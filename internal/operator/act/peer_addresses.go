@@ -55,7 +55,7 @@ func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s s
 	mem := e.memoryOf(c)
 	fail := func(err error, refused bool, wait time.Duration) {
 		mem.addresses = peerAddressFailure{
-			state.StripVarying(err.Error()), refused, c.Object.Generation, c.Now.Add(wait), len(c.PeerAddresses),
+			state.StripVaryingErrorParts(err.Error()), refused, c.Object.Generation, c.Now.Add(wait), len(c.PeerAddresses),
 		}
 	}
 	if len(s.Slots) > 0 && mem.services != nil && noRoomForService.MatchString(mem.services.Error()) {

@@ -52,7 +52,7 @@ func (e *Executor) unblockSourceAndRecord(ctx context.Context, c *state.Cluster,
 
 func recordSourceReachableForRollback(ctx context.Context, w *writer, c *state.Cluster, _ steps.RecordReturn) error {
 	return updateTakeoverRecord(ctx, w, c, func(t *state.Takeover) {
-		t.Return = &state.SourceReturn{At: c.Now.UTC(), Generation: c.Object.Generation}
+		t.Return = &state.RollbackSourceProof{At: c.Now.UTC(), Generation: c.Object.Generation}
 	})
 }
 

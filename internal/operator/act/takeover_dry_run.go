@@ -24,7 +24,7 @@ func (e *Executor) dryRunTakeover(ctx context.Context, c *state.Cluster, d plan.
 		case answer == dryrun.OverQuota && isPod:
 			// The trial Pod had the same resources, and the source's Pods still count.
 		default:
-			return state.StripVarying(fmt.Sprintf("%s: %v", kindAndName(obj), err))
+			return state.StripVaryingErrorParts(fmt.Sprintf("%s: %v", kindAndName(obj), err))
 		}
 	}
 	return ""

@@ -199,7 +199,7 @@ func TestResizeVolumes_KubeletClockAhead(t *testing.T) {
 func TestRecordCopy(t *testing.T) {
 	cluster := statetest.Formed(3).Volumes("8Gi").Database("3Gi", "1Gi", 1).Build()
 	m := &cluster.Members[1]
-	m.Volume.Copies, m.Pod.ContainerID = state.Copies{Left: 1, Begun: 2, Container: "former"}, "now"
+	m.Volume.Copies, m.Pod.ContainerID = state.DefragmentationLeftovers{Left: 1, Begun: 2, Container: "former"}, "now"
 	pvc := member.Volume(cluster.Object, state.Incarnation{Slot: 1, MemberID: m.ID})
 	clock := func() time.Time { return statetest.Now }
 	for version, want := range map[string]string{"3.6.16": "", "3.7.3": "3 1073741824 now"} {

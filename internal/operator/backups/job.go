@@ -61,7 +61,9 @@ func (j Job) Component() string { return j.Labels[metadata.ComponentLabel] }
 
 // Running reports whether an attempt is in progress.
 func (j Job) Running() bool {
-	return slices.ContainsFunc(j.Pods, func(pod *corev1.Pod) bool { return podresult.State(pod).Running != nil })
+	return slices.ContainsFunc(j.Pods, func(pod *corev1.Pod) bool {
+		return podresult.MainContainerState(pod).Running != nil
+	})
 }
 
 // Succeeded reports whether an attempt has.
@@ -84,7 +86,7 @@ func (j Job) HeldOpen() bool {
 func (j Job) HeldFailures() []*corev1.Pod {
 	var held []*corev1.Pod
 	for _, pod := range j.Pods {
-		if podresult.State(pod).Terminated != nil && !Succeeded(pod) && hasRunningSidecar(pod) {
+		if podresult.MainContainerState(pod).Terminated != nil && !Succeeded(pod) && hasRunningSidecar(pod) {
 			held = append(held, pod)
 		}
 	}
@@ -100,13 +102,13 @@ func (j Job) LacksPod() bool {
 
 // Succeeded reports whether the operator's container in the Pod has exited without an error.
 func Succeeded(pod *corev1.Pod) bool {
-	end := podresult.State(pod).Terminated
+	end := podresult.MainContainerState(pod).Terminated
 	return end != nil && end.ExitCode == 0
 }
 
 // StartedAfter reports whether the operator's container in the Pod has exited, and had started after that time.
 func StartedAfter(pod *corev1.Pod, at time.Time) bool {
-	end := podresult.State(pod).Terminated
+	end := podresult.MainContainerState(pod).Terminated
 	return end != nil && end.StartedAt.After(at)
 }
 

@@ -63,7 +63,7 @@ func (a *Archive) lastPass() time.Time {
 	times := []time.Time{a.LastProof()}
 	for _, pod := range a.attempts() {
 		if Succeeded(pod) {
-			times = append(times, podresult.State(pod).Terminated.FinishedAt.Time)
+			times = append(times, podresult.MainContainerState(pod).Terminated.FinishedAt.Time)
 		}
 	}
 	times = append(slices.DeleteFunc(times, a.isFuture), time.Time{}) // a node's clock dates these, but not a Job

@@ -38,7 +38,7 @@ func alarmTask(c *state.Cluster, m state.Member) state.HashTask {
 	task.Key = fmt.Sprintf("hash of %s %s %d %v", m.Pod.UID, m.Pod.ContainerID, task.Revision, reportedCorrupt(c))
 	// For a compacted revision, only the members that have not restarted return a cached hash. That hash is needed to
 	// find a member that the alarm does not name.
-	if c.HasUnattributedAlarm() || m.Probe.Revision != task.Revision {
+	if c.HasCorruptAlarmWithoutMember() || m.Probe.Revision != task.Revision {
 		task.Method = state.HashOrUseCache
 	}
 	return task
@@ -58,7 +58,7 @@ func commonRevision(c *state.Cluster) (common int64) {
 func reportedCorrupt(c *state.Cluster) (ids []uint64) {
 	for _, m := range c.Members {
 		for _, e := range m.Probe.Errors {
-			if alarm, is := state.ParseAlarm(e); is && alarm.Means().DataDiffers {
+			if alarm, is := state.ParseAlarm(e); is && alarm.Meaning().DataDiffers {
 				ids = append(ids, alarm.ID)
 			}
 		}

@@ -90,7 +90,7 @@ func TestUpdate_HashesClearMembersOfAnAlarmThatNamesNone(t *testing.T) {
 		for i, m := range c.Members {
 			c.Members[i].Probe.Errors, clients[string(m.Pod.UID)] = []string{"memberID:0 alarm:CORRUPT "}, &replica{}
 		}
-		c.Assess()
+		c.AssessMemberHealth()
 		w.reconcile(t, c, clients)
 		if w.finish(); len(c.HealthyVoters()) != want {
 			t.Errorf("%d voters are healthy, want %d", len(c.HealthyVoters()), want)

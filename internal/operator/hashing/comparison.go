@@ -15,7 +15,7 @@ const (
 	sampleKey     = "compare a revision"
 	// sampleInterval is the least time between two samples.
 	sampleInterval = 15 * time.Second
-	// hashInterval is how often the data of members that seem to agree is hashed; see Cluster.ComparesDaily.
+	// hashInterval is how often the data of members that seem to agree is hashed; see Cluster.ComparesHashesDaily.
 	hashInterval = 23 * time.Hour
 	// hashLifetime is how long a difference counts without new hashes. A compaction can end it.
 	hashLifetime = time.Hour
@@ -39,7 +39,7 @@ func (s *Scheduler) decideComparison(c *state.Cluster, read Readings) {
 		s.dueSince = time.Time{}
 	}
 	if s.dueSince.IsZero() {
-		s.suspected = c.Remembered().HashesDiffer || s.sampleDiffers(c, healthy, read.Operation(sampleKey))
+		s.suspected = c.ReportedWaits().HashesDiffer || s.sampleDiffers(c, healthy, read.Operation(sampleKey))
 		if s.suspected || s.takeTurn(c, healthy[0], read) {
 			s.dueSince = c.Now
 			clear(s.results)
@@ -69,10 +69,10 @@ func turnAt(c *state.Cluster, t time.Time) int64 {
 // because etcd has then compared the hashes itself.
 func (s *Scheduler) takeTurn(c *state.Cluster, m state.Member, read Readings) bool {
 	turn := turnAt(c, c.Now)
-	if turn == s.turn || !c.ComparesDaily() || !c.AllVotersHealthy() {
+	if turn == s.turn || !c.ComparesHashesDaily() || !c.AllVotersHealthy() {
 		return false
 	}
-	if opens, known := c.WindowOpens(); !known || opens.After(c.Now) {
+	if opens, known := c.NextMaintenanceWindow(); !known || opens.After(c.Now) {
 		return false
 	}
 	since := s.revision
@@ -80,11 +80,11 @@ func (s *Scheduler) takeTurn(c *state.Cluster, m state.Member, read Readings) bo
 	return !read.Compacted(m, since+1)
 }
 
-// compareVoters sets the hashes of the members that Cluster.ToCompare returns, for all of them or for none.
+// compareVoters sets the hashes of the members that Cluster.VotersToHash returns, for all of them or for none.
 func (s *Scheduler) compareVoters(c *state.Cluster, last etcd.Operation) {
 	// A task that ended during this observation may still have delayed its requests.
 	c.Etcd.Hashing = c.Etcd.Hashing || last.Running || last.Ended.After(c.Now)
-	members := c.ToCompare()
+	members := c.VotersToHash()
 	if len(members) == 0 {
 		if s.dueSince.IsZero() || c.DataDiffers() {
 			delete(s.results, comparisonKey)
@@ -119,7 +119,7 @@ func (h hashes) coverVoters(c *state.Cluster) bool {
 		_, hashed := h[processOf(m)]
 		return !hashed
 	}
-	members := c.ToCompare()
+	members := c.VotersToHash()
 	if c.Etcd.ComparisonDue {
 		members = slices.DeleteFunc(c.Voters(), lacksHash)
 	}
@@ -129,7 +129,7 @@ func (h hashes) coverVoters(c *state.Cluster) bool {
 // comparisonRetry grows with the time since the comparison became due, because each attempt pauses writes.
 func comparisonRetry(c *state.Cluster, dueSince time.Time) time.Duration {
 	retry := min(time.Hour, c.Now.Sub(dueSince)/2)
-	for _, m := range c.Uncompared() {
+	for _, m := range c.VotersAwaitingHashCheck() {
 		retry = min(retry, m.Pod.RunningFor/2)
 	}
 	return max(retry, retryTime)

@@ -63,7 +63,7 @@ func (s *Scheduler) hashesOf(key string) hashes {
 func (s *Scheduler) Update(c *state.Cluster, read Readings) {
 	s.hashDuringAlarm(c, read)
 	if c.DataDiffers() {
-		c.Assess() // if the alarm names no member, only those with the majority's hash are healthy
+		c.AssessMemberHealth() // if the alarm names no member, only those with the majority's hash are healthy
 	}
 	s.decideComparison(c, read)
 	s.compareVoters(c, read.Operation(comparisonKey))

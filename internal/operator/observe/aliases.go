@@ -88,7 +88,7 @@ func (o *Observer) readAliasService(
 		a.Manager = network.ManagerOf(c.Object, &svc, release.HelmRelease)
 		a.ReleaseErr = release.problem
 	}
-	if a.Foreign && (c.TookOver() || slices.Contains(c.AliasSlices, name)) {
+	if a.Foreign && (c.TookOverExternalEtcd() || slices.Contains(c.AliasSlices, name)) {
 		err = o.readNonMemberEndpoints(ctx, c, &a)
 	}
 	return a, err
@@ -117,7 +117,7 @@ func (o *Observer) readNonMemberEndpoints(ctx context.Context, c *state.Cluster,
 }
 
 func readAliasTargets(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if len(c.Aliases) == 0 || (!c.TookOver() && len(c.AliasSlices)+len(certs.PodNames(c.Object)) == 0) {
+	if len(c.Aliases) == 0 || (!c.TookOverExternalEtcd() && len(c.AliasSlices)+len(certs.PodNames(c.Object)) == 0) {
 		return nil
 	}
 	var services corev1.ServiceList

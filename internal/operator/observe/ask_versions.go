@@ -70,11 +70,11 @@ func (o *Observer) trackUndecidedClusterVersion(c *state.Cluster) {
 	stall, e := &o.memoryOf(c).versionStall, c.Etcd
 	switch {
 	case releases.UndecidedVersion.Affects(c.Version()), e.ClusterVersion != "" && !e.VersionUndecided:
-		*stall = state.VersionStall{}
+		*stall = state.ClusterVersionStall{}
 	case !e.VersionUndecided || !c.AllVotersHealthy() || c.Learner() != nil:
 		stall.Since = time.Time{}
 	case !slices.Contains(stall.Leaders, e.Leader):
-		*stall = state.VersionStall{Since: c.Now, Leaders: append(stall.Leaders, e.Leader)}
+		*stall = state.ClusterVersionStall{Since: c.Now, Leaders: append(stall.Leaders, e.Leader)}
 	case stall.Since.IsZero():
 		stall.Since = c.Now
 	}

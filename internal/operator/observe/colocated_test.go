@@ -91,7 +91,7 @@ func TestFindColocated(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, m := range c.Members {
-				move := ptr.Deref(m.Volume.PV.Move, state.Move{})
+				move := ptr.Deref(m.Volume.PV.Move, state.PredictedNodeChange{})
 				if move.Blocked != slices.Contains(tc.want, m.Slot) {
 					t.Errorf("%s: colocated is %t, want that only for the slots %v", m.Name, move.Blocked, tc.want)
 				}

@@ -31,7 +31,7 @@ func (o *Observer) isDatabaseMostlyCurrentKeys(
 	ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member,
 ) bool {
 	last := &o.memoryOf(c).currentKeysEstimate
-	if !m.UsesQuota(state.HistoryHintPercent) {
+	if !m.UsesQuotaPercent(state.HistoryHintPercent) {
 		*last = currentKeysEstimate{}
 	} else if last.isOutdated(c.Now, m) {
 		size, err := client.CurrentSize(ctx)

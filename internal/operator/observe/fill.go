@@ -68,7 +68,7 @@ func (f quotaTrend) fullAt(now, reported time.Time) time.Time {
 
 // forecastQuotaExhaustion predicts when the fullest member reaches its quota.
 func (o *Observer) forecastQuotaExhaustion(c *state.Cluster) {
-	sized := slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !m.UsesQuota(0) })
+	sized := slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !m.UsesQuotaPercent(0) })
 	if len(sized) == 0 {
 		return
 	}
@@ -79,5 +79,5 @@ func (o *Observer) forecastQuotaExhaustion(c *state.Cluster) {
 	if !c.AlmostFull(fullest) {
 		return
 	}
-	c.Etcd.FullAt = f.fullAt(c.Now, c.Remembered().FullAt)
+	c.Etcd.FullAt = f.fullAt(c.Now, c.ReportedWaits().FullAt)
 }

@@ -34,7 +34,7 @@ type compactionCheckpoint struct {
 func (o *Observer) historyGrowsUncompacted(
 	ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member,
 ) bool {
-	if c.AutoCompaction() != nil || !m.UsesQuota(state.HistoryAlertPercent) {
+	if c.AutoCompaction() != nil || !m.UsesQuotaPercent(state.HistoryAlertPercent) {
 		o.memoryOf(c).historyMark = compactionCheckpoint{}
 		return false
 	}
@@ -61,7 +61,7 @@ func (r compactionCheckpoint) resetIfStale(c *state.Cluster, p state.Probe) comp
 	if r.cluster != p.ClusterID || c.Now.Sub(r.checked) > compactionLag {
 		r = compactionCheckpoint{
 			cluster: p.ClusterID, revision: p.Revision, set: c.Now, lag: compactionLag,
-			missed: c.Remembered().HistoryGrowing,
+			missed: c.ReportedWaits().HistoryGrowing,
 		}
 	}
 	r.checked = c.Now

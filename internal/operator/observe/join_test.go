@@ -229,7 +229,7 @@ func TestJoin_MatchesBuilder(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c, o, a := read(b())
 			assembleMembers(c, o, a)
-			c.Assess()
+			c.AssessMemberHealth()
 			want := b().Build()
 			for i, m := range want.Members {
 				if m.Listed && want.Formed() {

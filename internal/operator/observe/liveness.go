@@ -23,7 +23,7 @@ type unreadyPeriod struct {
 }
 
 // livenessResults are the results of the last checks whether unready etcd processes are hung or only busy.
-type livenessResults map[unreadyPeriod]state.Process
+type livenessResults map[unreadyPeriod]state.UnresponsiveProcess
 
 // readLiveness distinguishes hung processes from busy ones, among the members that are running but do not respond.
 func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
@@ -36,7 +36,7 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	}
 	wg.Wait()
 	for i := range c.Members {
-		if m := &c.Members[i]; m.Process != (state.Process{}) {
+		if m := &c.Members[i]; m.Process != (state.UnresponsiveProcess{}) {
 			key := unreadyPeriod{m.Pod.ContainerID, m.Pod.NotReadySince.UnixNano()}
 			m.Process.HungSince = earliestContinuousStart(before[key].HungSince, m.Process.HungSince)
 			m.Process.EmptySince = earliestContinuousStart(before[key].EmptySince, m.Process.EmptySince)
@@ -65,18 +65,18 @@ func mayBeHung(c *state.Cluster, m state.Member) bool {
 	return (!known || n.Ready) && !p.NotReadySince.IsZero() && c.Now.Sub(p.NotReadySince) >= suspectAfter
 }
 
-func (o *Observer) probeProcessLiveness(ctx context.Context, now time.Time, p *state.Pod) state.Process {
+func (o *Observer) probeProcessLiveness(ctx context.Context, now time.Time, p *state.Pod) state.UnresponsiveProcess {
 	address := net.JoinHostPort(p.IP, strconv.Itoa(metadata.MetricsPort))
 	switch l := o.Prober.ReadLiveness(ctx, address, member.LivenessPath); {
 	case l.Hung:
-		return state.Process{HungSince: now}
+		return state.UnresponsiveProcess{HungSince: now}
 	case l.Defragmenting:
-		return state.Process{Busy: "defragmenting its database"}
+		return state.UnresponsiveProcess{Busy: "defragmenting its database"}
 	case l.Snapshot:
-		return state.Process{Busy: "receiving a snapshot"}
+		return state.UnresponsiveProcess{Busy: "receiving a snapshot"}
 	case l.Empty:
-		return state.Process{EmptySince: now, Leaderless: l.Leaderless}
+		return state.UnresponsiveProcess{EmptySince: now, Leaderless: l.Leaderless}
 	default:
-		return state.Process{Leaderless: l.Leaderless}
+		return state.UnresponsiveProcess{Leaderless: l.Leaderless}
 	}
 }

@@ -29,14 +29,14 @@ func clusterWithPodsAsMembers(c *state.Cluster, pods []state.Pod) *state.Cluster
 func (a *etcdResponses) askIfHistoryCompacted(
 	ctx context.Context, c *state.Cluster, client etcd.Client, revision int64,
 ) {
-	full := slices.ContainsFunc(a.etcd.Alarms, func(a state.Alarm) bool { return a.Means().QuotaReached })
+	full := slices.ContainsFunc(a.etcd.Alarms, func(a state.Alarm) bool { return a.Meaning().QuotaReached })
 	if !full || !c.MayCompact() {
 		return
 	}
 	// After an error the next observation asks again.
 	compacted, err := client.Compacted(ctx, state.CompactionRevision(revision, c.KeepRevisions()))
 	if err == nil {
-		a.etcd.History = state.History{Known: true, Revision: revision, Compacted: compacted}
+		a.etcd.History = state.RevisionHistory{Known: true, Revision: revision, Compacted: compacted}
 	}
 }
 
@@ -75,11 +75,11 @@ func (o *Observer) trackSpaceFreedByCompaction(c *state.Cluster) {
 
 // describeOperation returns the state of a call at the start of the observation. A call that ended later still counts
 // as running, because the members may have been asked while it blocked them. Its end triggers another observation.
-func describeOperation(o etcd.Operation, began time.Time) state.Operation {
+func describeOperation(o etcd.Operation, began time.Time) state.BackgroundOperation {
 	if o.Ended.After(began) {
-		return state.Operation{Running: true}
+		return state.BackgroundOperation{Running: true}
 	}
-	s := state.Operation{Running: o.Running, Ended: o.Ended}
+	s := state.BackgroundOperation{Running: o.Running, Ended: o.Ended}
 	if o.Err != nil {
 		s.Err = etcd.Reason(o.Err)
 	}

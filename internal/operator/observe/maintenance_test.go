@@ -32,15 +32,15 @@ func TestAskHistory_OnlyForCompaction(t *testing.T) {
 		spec   *v1alpha1.MaintenanceSpec
 		alarms []state.Alarm
 		client compactable
-		want   state.History
+		want   state.RevisionHistory
 	}{
-		"older history is there":    {permitted, full, compactable{compacted: 900}, state.History{Known: true, Revision: 1000}},
-		"nothing older is there":    {permitted, full, compactable{compacted: 901}, state.History{Known: true, Revision: 1000, Compacted: true}},
-		"the request fails":         {permitted, full, compactable{err: errors.New("lost")}, state.History{}},
-		"the quota is not reached":  {permitted, nil, compactable{}, state.History{}},
-		"the spec does not permit":  {nil, full, compactable{}, state.History{}},
-		"another alarm is raised":   {permitted, []state.Alarm{{Type: "CORRUPT"}}, compactable{}, state.History{}},
-		"fewer revisions than kept": {&v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(true)}, full, compactable{}, state.History{Known: true, Revision: 1000, Compacted: true}},
+		"older history is there":    {permitted, full, compactable{compacted: 900}, state.RevisionHistory{Known: true, Revision: 1000}},
+		"nothing older is there":    {permitted, full, compactable{compacted: 901}, state.RevisionHistory{Known: true, Revision: 1000, Compacted: true}},
+		"the request fails":         {permitted, full, compactable{err: errors.New("lost")}, state.RevisionHistory{}},
+		"the quota is not reached":  {permitted, nil, compactable{}, state.RevisionHistory{}},
+		"the spec does not permit":  {nil, full, compactable{}, state.RevisionHistory{}},
+		"another alarm is raised":   {permitted, []state.Alarm{{Type: "CORRUPT"}}, compactable{}, state.RevisionHistory{}},
+		"fewer revisions than kept": {&v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(true)}, full, compactable{}, state.RevisionHistory{Known: true, Revision: 1000, Compacted: true}},
 	} {
 		c := clusterOf(1)
 		c.Object.Spec.Maintenance = tc.spec
@@ -64,12 +64,12 @@ func TestRecallOperations(t *testing.T) {
 			t.Errorf("defragmentation of %s runs: %t", m.Name, m.Defragmentation.Running)
 		}
 	}
-	if want := (state.Operation{Ended: statetest.Now, Err: "request timed out"}); c.Etcd.Compaction != want {
+	if want := (state.BackgroundOperation{Ended: statetest.Now, Err: "request timed out"}); c.Etcd.Compaction != want {
 		t.Errorf("the compaction is %+v, want %+v", c.Etcd.Compaction, want)
 	}
 	c.Now = c.Now.Add(-time.Second)
 	(&Observer{Operations: ops}).addBackgroundOperations(c)
-	if want := (state.Operation{Running: true}); c.Etcd.Compaction != want {
+	if want := (state.BackgroundOperation{Running: true}); c.Etcd.Compaction != want {
 		t.Errorf("a compaction that ended during the observation is %+v, want %+v", c.Etcd.Compaction, want)
 	}
 }

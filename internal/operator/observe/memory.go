@@ -38,7 +38,7 @@ type clusterMemory struct {
 	snapshot      snapshotTransfer
 	snapshotSince time.Time
 
-	versionStall state.VersionStall
+	versionStall state.ClusterVersionStall
 	cleanStops   memory.PerObject[types.UID] // by the name of the Pod
 }
 

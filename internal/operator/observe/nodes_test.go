@@ -33,7 +33,7 @@ func TestListNodes_OnlyOwnNodesAreLive(t *testing.T) {
 	}
 	m := &c.Members[0]
 	m.Volume.PV = &state.PV{}
-	if err := findNodesForMemberVolume(t.Context(), live, &corev1.PersistentVolume{}, nil, m); err != nil || m.Volume.PV.NoNode() {
+	if err := findNodesForMemberVolume(t.Context(), live, &corev1.PersistentVolume{}, nil, m); err != nil || m.Volume.PV.HasNoNodeToAttach() {
 		t.Errorf("a volume has no node because the cache lacks it (%v)", err)
 	}
 }

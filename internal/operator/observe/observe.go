@@ -117,7 +117,7 @@ func (o *Observer) readMembers(ctx context.Context, c *state.Cluster, found pods
 	// An etcd that waits for the holder Pod's lock on its database during a takeover accepts connections, and would keep
 	// the observation waiting too.
 	responses := o.askEtcd(ctx, c, slices.DeleteFunc(slices.Clone(found.pods), func(p state.Pod) bool {
-		return found.isPodOfRemovedMember(p) || c.Holder.Blocks(p)
+		return found.isPodOfRemovedMember(p) || c.Holder.LocksDatabaseOf(p)
 	}))
 	assembleMembers(c, found, responses)
 	o.addBackgroundOperations(c)
@@ -157,7 +157,7 @@ func (o *Observer) assessHealth(ctx context.Context, c *state.Cluster) {
 	o.readLiveness(ctx, c)
 	o.findPodsAwaitingVolumeDetach(ctx, c)
 	o.readEvictions(ctx, c)
-	c.Assess()
+	c.AssessMemberHealth()
 	o.detectOutdatedRaftVoterLists(ctx, c) // needs the leader, and assesses again if it finds stale voters
 }
 

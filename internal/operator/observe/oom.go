@@ -54,7 +54,7 @@ func sameMemorySettings(a, b reasons.Memory) bool {
 // oomKillsInStatus are the kills in the status that still apply, so that restarting the operator withdraws no warning.
 func oomKillsInStatus(c *state.Cluster) map[string]state.OOMKill {
 	kills := map[string]state.OOMKill{}
-	for _, kill := range c.Remembered().OOMKills {
+	for _, kill := range c.ReportedWaits().OOMKills {
 		for _, m := range c.Members {
 			if m.Name == kill.Member && m.Pod != nil && kill.Subject == reasons.OOMKill(m.Pod.Memory.Limit).Subject {
 				kills[m.Name] = state.OOMKill{At: kill.At, Memory: m.Pod.Memory}

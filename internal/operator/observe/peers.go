@@ -32,8 +32,8 @@ const (
 )
 
 // readLeaderViewOfPeers asks the leader for its active peers when a listed member does not answer, so that a running
-// member that the operator cannot reach is not considered dead. It must run after Cluster.Assess has set the members'
-// health, and calls Assess again.
+// member that the operator cannot reach is not considered dead. It must run after Cluster.AssessMemberHealth,
+// and calls that again.
 func (o *Observer) readLeaderViewOfPeers(ctx context.Context, c *state.Cluster) {
 	suspects := listUnresponsiveMembers(c)
 	if !c.Formed() || !c.Etcd.Listed || c.Etcd.Leader == 0 || len(suspects) == 0 {
@@ -68,7 +68,7 @@ func (o *Observer) readLeaderViewOfPeers(ctx context.Context, c *state.Cluster) 
 			c.Etcd.ListenAgain = v.again
 		}
 	}
-	c.Assess()
+	c.AssessMemberHealth()
 }
 
 // snapshotTransfer identifies one attempt of a leader to send its data to a learner.
@@ -195,7 +195,7 @@ type trafficByPeer map[uint64]peerTraffic
 
 // peerActivity is whether the leader hears from a peer that does not answer the operator.
 type peerActivity struct {
-	peer state.Peer
+	peer state.LeaderConnection
 	// again is the time until another reading could change the verdict; zero if there is no need for one.
 	again time.Duration
 	stuck time.Duration

@@ -27,7 +27,7 @@ type look struct {
 	err        error
 	answers    bool // demo-1 answers, so that the leader is not asked
 
-	want  state.Peer
+	want  state.LeaderConnection
 	again time.Duration
 	stuck time.Duration
 }

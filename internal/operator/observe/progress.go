@@ -58,7 +58,7 @@ func (p progressTracker) resetIfStable(c *state.Cluster, resting bool) progressT
 		return p
 	}
 	ready := progressTracker{at: c.Now}
-	for _, cause := range c.Remembered().StallCauses {
+	for _, cause := range c.ReportedWaits().StallCauses {
 		ready.background = append(ready.background, cause.Reason)
 	}
 	return ready
@@ -80,14 +80,14 @@ func (p progressTracker) addObservation(c *state.Cluster) progressTracker {
 		}
 	}
 	p.readySince = time.Time{}
-	for _, milestone := range c.Milestones() {
+	for _, milestone := range c.ProgressMilestones() {
 		if !p.reached[milestone] {
 			p.reached[milestone], p.at = true, c.Now
 		}
 	}
 	p = p.pauseTimeoutDuringFirstWait(c)
 	explains := func(cause state.StallCause) bool { return cause.Due && !slices.Contains(p.background, cause.Reason) }
-	switch last := c.Remembered(); {
+	switch last := c.ReportedWaits(); {
 	case first && !last.NoProgressSince.IsZero():
 		p.at = last.NoProgressSince // restarting the operator is no progress
 	case slices.ContainsFunc(last.StallCauses, explains):
@@ -102,7 +102,7 @@ func (p progressTracker) addObservation(c *state.Cluster) progressTracker {
 func (p progressTracker) pauseTimeoutDuringFirstWait(c *state.Cluster) progressTracker {
 	switch {
 	case p.waitEnded:
-	case c.Remembered().AwaitedWithDeadline:
+	case c.ReportedWaits().AwaitedWithDeadline:
 		p.at, p.waitBegan = c.Now, true
 	default:
 		p.waitEnded = p.waitBegan

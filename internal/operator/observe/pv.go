@@ -44,7 +44,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
 		m.Volume.PV.Path = localVolumePath(pv)
-		m.Volume.PV.Excluded = nodes.Excluded(c.Object, m.Volume.PV.Hosts)
+		m.Volume.PV.Excluded = nodes.SpecExcludesAll(c.Object, m.Volume.PV.Hosts)
 	}
 	return nil
 }
@@ -54,7 +54,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 func findNodesForMemberVolume(
 	ctx context.Context, reader client.Reader, pv *corev1.PersistentVolume, nodes scheduling.Nodes, m *state.Member,
 ) error {
-	if err := findNodesForVolume(pv, nodes, m.Volume.PV); err != nil || !m.Volume.PV.NoNode() || m.NodeName() == "" {
+	if err := findNodesForVolume(pv, nodes, m.Volume.PV); err != nil || !m.Volume.PV.HasNoNodeToAttach() || m.NodeName() == "" {
 		return err
 	}
 	var own corev1.Node
@@ -67,11 +67,11 @@ func findNodesForMemberVolume(
 // specAllowsNode reports whether the spec is known to admit the member's node.
 func (o *Observer) specAllowsNode(ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member) bool {
 	var node corev1.Node
-	if !scheduling.LimitsNodes(c.Object) {
+	if !scheduling.SpecRestrictsNodes(c.Object) {
 		return true
 	}
 	return cmp.Or(o.Cache, reader).Get(ctx, client.ObjectKey{Name: m.NodeName()}, &node) == nil &&
-		!scheduling.Nodes{{Node: &node}}.Excluded(c.Object, []string{node.Name})
+		!scheduling.Nodes{{Node: &node}}.SpecExcludesAll(c.Object, []string{node.Name})
 }
 
 func onMissingNode(c *state.Cluster, m *state.Member) bool {
@@ -131,6 +131,6 @@ func isVolumeZonal(pv *corev1.PersistentVolume, node string) bool {
 // findNodesForVolume finds the nodes that can attach the volume.
 func findNodesForVolume(pv *corev1.PersistentVolume, nodes scheduling.Nodes, into *state.PV) (err error) {
 	into.Searched = true
-	into.Hosts, err = nodes.Attaching(scheduling.VolumeAffinity(pv))
+	into.Hosts, err = nodes.NamesThatCanAttach(scheduling.VolumeAffinity(pv))
 	return err
 }

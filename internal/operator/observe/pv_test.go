@@ -169,7 +169,7 @@ func TestReadPeers_AsksLeaderAboutUnreachableMember(t *testing.T) {
 		active  map[uint64]bool
 		err     error
 		asked   bool
-		want    state.Peer // of demo-1
+		want    state.LeaderConnection // of demo-1
 		health  state.Health
 	}{
 		"no request while all members answer": {

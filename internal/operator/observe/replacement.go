@@ -49,7 +49,7 @@ func (o *Observer) checkNewMemberSchedulable(ctx context.Context, reader client.
 	supply, err := o.readVolumeSupply(ctx, reader, c, c.NewVolumeClass())
 	size := member.StorageSize(c.Object)
 	handMade := supply.Static || c.NewVolumeClass() == "" // no provisioner binds a PVC without a class
-	c.NoSpareVolume = err != nil || (handMade && supply.CountFitting(size.Value()) == 0)
+	c.NoSpareVolume = err != nil || (handMade && supply.CountFittingVolumes(size.Value()) == 0)
 	if apierrors.IsForbidden(err) {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (o *Observer) canScheduleNewMember(ctx context.Context, reader client.Reade
 			placed[m.NodeName()]++
 		}
 	}
-	names := nodes.Hosts(scheduling.ForMember(c.Object), placed)
+	names := nodes.Hosts(scheduling.RequestForNewMember(c.Object), placed)
 	local := func(m state.Member) bool {
 		return m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Searched && !m.Volume.PV.Zonal
 	}
@@ -79,7 +79,7 @@ func (o *Observer) canScheduleNewMember(ctx context.Context, reader client.Reade
 		return true, nil
 	}
 	size := member.StorageSize(c.Object)
-	return !supply.Static || supply.CountFitting(size.Value(), names...) > 0, err
+	return !supply.Static || supply.CountFittingVolumes(size.Value(), names...) > 0, err
 }
 
 // relapseTime is how long it is remembered that only a lack of room kept a voter from being replaced.

@@ -88,7 +88,7 @@ func assignObjectsToRecoveries(c *state.Cluster, o podsAndVolumes) podsAndVolume
 		}
 		rest := podsAndVolumes{seedPods: o.seedPods}
 		for _, p := range o.pods {
-			if p.Volume != "" && r.Switched(c.Latch) && state.BaseToken(p.Token) == state.BaseToken(r.From) {
+			if p.Volume != "" && r.HasReplacedOldCluster(c.Latch) && state.BaseToken(p.Token) == state.BaseToken(r.From) {
 				r.Strays = append(r.Strays, p)
 			} else {
 				rest.pods = append(rest.pods, p)

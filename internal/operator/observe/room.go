@@ -44,7 +44,7 @@ func specAsksForMoreResources(c *state.Cluster, p *state.Pod) bool {
 func schedulingRequestOf(
 	ctx context.Context, reader client.Reader, c *state.Cluster, m state.Member,
 ) (scheduling.Request, error) {
-	request := scheduling.ForMember(c.Object)
+	request := scheduling.RequestForNewMember(c.Object)
 	if m.Volume == nil || m.Volume.PersistentVolume == "" {
 		return request, nil // a PVC that is not bound yet follows the Pod to any node
 	}

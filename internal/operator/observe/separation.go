@@ -30,9 +30,9 @@ func (o *Observer) findVotersViolatingNewSpread(ctx context.Context, reader clie
 		}
 		voters = append(voters, scheduling.Voter{Node: m.NodeName(), Request: request, Zonal: m.Volume.PV.Zonal})
 	}
-	for i, move := range nodes.Rollout(voters) {
+	for i, move := range nodes.PredictRolloutMoves(voters) {
 		// An autoscaler may have added a node for the member's placeholder Pod, but other Pods may have filled that node.
-		if p := c.PlaceholderOf(members[i].Name); move != nil && !move.Blocked && p != nil && !c.HoldsRoom(p) {
+		if p := c.PlaceholderOf(members[i].Name); move != nil && !move.Blocked && p != nil && !c.PlaceholderReservesNode(p) {
 			move.Blocked, move.NewNodeHelps, move.AwaitsProof = true, true, true
 		}
 		members[i].Volume.PV.Move = move
@@ -63,7 +63,7 @@ func (o *Observer) findVotersViolatingMaxSkew(ctx context.Context, reader client
 			return err
 		}
 		placed[m.NodeName()]--
-		m.Volume.PV.Skewed = nodes.SeparationRulesOut(request, placed)
+		m.Volume.PV.Skewed = nodes.BlockedOnlyBySpreadRules(request, placed)
 		placed[m.NodeName()]++
 	}
 	return nil

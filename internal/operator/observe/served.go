@@ -41,7 +41,7 @@ func (o *Observer) readServedCertificates(ctx context.Context, c *state.Cluster)
 		m.Certificates = last[m.Pod.UID]
 		wg.Go(func() {
 			switch {
-			case c.TLS.ServesCurrent(*m):
+			case c.TLS.ServesCurrentCertificates(*m):
 			case stillStarting(*m):
 				m.Certificates = state.ServedCertificates{}
 			default:

@@ -95,7 +95,7 @@ func TestReadServed_NoHandshakesAtRest(t *testing.T) {
 		t.Errorf("first handshakes (-want +got):\n%s", diff)
 	}
 	for _, m := range c.Members {
-		if want := (state.ServedCertificates{Peer: "peer-1", Server: "server-1"}); m.Certificates != want || !c.TLS.ServesCurrent(m) {
+		if want := (state.ServedCertificates{Peer: "peer-1", Server: "server-1"}); m.Certificates != want || !c.TLS.ServesCurrentCertificates(m) {
 			t.Errorf("%s serves %+v, want %+v", m.Name, m.Certificates, want)
 		}
 	}
@@ -104,7 +104,7 @@ func TestReadServed_NoHandshakesAtRest(t *testing.T) {
 		t.Errorf("asked again although all serve what is published: %v", asked)
 	}
 	for _, m := range again.Members {
-		if !again.TLS.ServesCurrent(m) {
+		if !again.TLS.ServesCurrentCertificates(m) {
 			t.Errorf("the certificates that %s serves were not remembered: %+v", m.Name, m.Certificates)
 		}
 	}
@@ -123,7 +123,7 @@ func TestReadServed_PollsUntilRenewalIsServed(t *testing.T) {
 	if asked := p.asks(t, o, c); len(asked) != 6 {
 		t.Errorf("after the renewal %v were asked, want all", asked)
 	}
-	if served := [3]bool{c.TLS.ServesCurrent(c.Members[0]), c.TLS.ServesCurrent(c.Members[1]), c.TLS.ServesCurrent(c.Members[2])}; served != [3]bool{true, true, false} {
+	if served := [3]bool{c.TLS.ServesCurrentCertificates(c.Members[0]), c.TLS.ServesCurrentCertificates(c.Members[1]), c.TLS.ServesCurrentCertificates(c.Members[2])}; served != [3]bool{true, true, false} {
 		t.Errorf("the renewed certificate is served: %v, want it by all but the third", served)
 	}
 	if want := (state.ServedCertificates{Peer: "peer-1", Server: "server-1"}); c.Members[2].Certificates != want {
@@ -135,7 +135,7 @@ func TestReadServed_PollsUntilRenewalIsServed(t *testing.T) {
 	}
 	p.serve["10.0.0.2:2380"] = "peer-2"
 	c = renewedTo("peer-2", "server-1")
-	if asked := p.asks(t, o, c); len(asked) != 2 || !c.TLS.ServesCurrent(c.Members[2]) {
+	if asked := p.asks(t, o, c); len(asked) != 2 || !c.TLS.ServesCurrentCertificates(c.Members[2]) {
 		t.Errorf("after the kubelet's update, %v were asked, and the member serves %+v", asked, c.Members[2].Certificates)
 	}
 	if asked := p.asks(t, o, renewedTo("peer-2", "server-1")); len(asked) != 0 {
@@ -159,7 +159,7 @@ func TestReadServed_ForgetsExitedProcess(t *testing.T) {
 			if asked := p.asks(t, o, c); len(asked) != 0 {
 				t.Errorf("%v were asked", asked)
 			}
-			if c.Members[1].Certificates != (state.ServedCertificates{}) || c.TLS.ServesCurrent(c.Members[1]) {
+			if c.Members[1].Certificates != (state.ServedCertificates{}) || c.TLS.ServesCurrentCertificates(c.Members[1]) {
 				t.Errorf("the member is observed to serve %+v", c.Members[1].Certificates)
 			}
 			back := []string{"10.0.0.1:2379", "10.0.0.1:2380"}
@@ -198,7 +198,7 @@ func TestReadServed_FailedHandshake(t *testing.T) {
 	o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 	c := renewedTo("peer-1", "server-1")
 	p.asks(t, o, c)
-	if want := (state.ServedCertificates{Peer: "peer-1"}); c.Members[1].Certificates != want || c.TLS.ServesCurrent(c.Members[1]) {
+	if want := (state.ServedCertificates{Peer: "peer-1"}); c.Members[1].Certificates != want || c.TLS.ServesCurrentCertificates(c.Members[1]) {
 		t.Errorf("it serves %+v, want %+v", c.Members[1].Certificates, want)
 	}
 }
@@ -264,7 +264,7 @@ func TestReadServed_SkipsStartingMember(t *testing.T) {
 		m := &c.Members[0]
 		m.Probe, m.Pod.Ready, m.Pod.RunningFor = state.Probe{}, false, age
 		addresses := p.asks(t, &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}, c)
-		if slices.Contains(addresses, "10.0.0.0:2379") != asked || c.TLS.ServesCurrent(*m) != asked {
+		if slices.Contains(addresses, "10.0.0.0:2379") != asked || c.TLS.ServesCurrentCertificates(*m) != asked {
 			t.Errorf("after %s: asked %v, and it serves %+v", age, addresses, m.Certificates)
 		}
 	}

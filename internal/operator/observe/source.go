@@ -39,7 +39,7 @@ type takeoverSourceMemory struct {
 	watching    bool
 	silentSince time.Time
 	// last is the source etcd's last reported revision and alarms, since its data was copied for the final time.
-	last *state.SourceAnswer
+	last *state.TakeoverSourceStatus
 	// returned reports whether the source answered when it was last checked after the switch.
 	returned bool
 	checked  time.Time
@@ -67,7 +67,7 @@ func (o *Observer) readTakeoverSource(ctx context.Context, c *state.Cluster) err
 		o.forgetTakeoverSource(key, known)
 		return nil
 	}
-	watches := r.Trial() != nil && (r == c.ActiveReseed() || c.AwaitsFirstMember(r)) && !c.RollingBack()
+	watches := r.Trial() != nil && (r == c.ActiveReseed() || c.TakeoverAwaitsFirstMember(r)) && !c.RollingBack()
 	if known.record != r.UID || (known.watching && !watches) {
 		o.forgetTakeoverSource(key, known)
 	}
@@ -150,14 +150,14 @@ func SourceAccess(
 func (s *takeoverSourceReader) readCredentials(ctx context.Context) {
 	access, problem, err := SourceAccess(ctx, s.live, s.c, s.r)
 	if err != nil {
-		problem = state.StripVarying(err.Error())
+		problem = state.StripVaryingErrorParts(err.Error())
 	}
 	s.access, s.c.Source = access, &state.TakeoverSource{Problem: problem}
 }
 
 // watchURLs holds a watch on every URL of the etcd that is taken over, and records which watches are still open.
 func (s *takeoverSourceReader) watchURLs(ctx context.Context) {
-	found, members := s.c.Source, s.r.SourceMembers()
+	found, members := s.c.Source, s.r.SourceMemberURLs()
 	for _, p := range s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID) {
 		// The old names may lead to the first member by now, which does not identify itself while it waits for the holder
 		// Pod's lock.
@@ -185,11 +185,11 @@ func (s *takeoverSourceReader) askRevisionAndAlarms(ctx context.Context, timeout
 	defer cancel()
 	answer, err := s.sources.Ask(ctx, s.access, s.r.Trial().ClusterID)
 	if err != nil {
-		s.c.Source.Err = state.StripVarying(err.Error())
+		s.c.Source.Err = state.StripVaryingErrorParts(err.Error())
 		return
 	}
 	fence := s.r.Takeover.Fence
-	found := &state.SourceAnswer{
+	found := &state.TakeoverSourceStatus{
 		Fenced: fence != 0 && answer.Fenced(fence), Revision: answer.Revision, AuthRevision: answer.AuthRevision,
 	}
 	for _, a := range answer.Alarms {
@@ -204,7 +204,7 @@ func (s *takeoverSourceReader) askRevisionAndAlarms(ctx context.Context, timeout
 // its writes are blocked (fenced). It keeps the last answer, which shows whether the copy is complete once the source
 // has stopped. It does not wait for a source that cannot have a quorum.
 func (s *takeoverSourceReader) askSourceWhileWritesBlocked(ctx context.Context) {
-	found, members := s.c.Source, s.r.SourceMembers()
+	found, members := s.c.Source, s.r.SourceMemberURLs()
 	running := slices.DeleteFunc(slices.Clone(members), func(url string) bool {
 		return !slices.Contains(found.Answering, url) || slices.Contains(found.Stopping, url)
 	})

@@ -27,15 +27,15 @@ func (s *takeoverSourceReader) findManagingTools(ctx context.Context) {
 	}
 	for _, alias := range certs.Aliases(s.c.Object) {
 		if by := managerOf(namespace, alias, &corev1.Service{}); by != "" {
-			found.Services = append(found.Services, state.ManagedObject{Object: "Service " + alias, By: by})
+			found.Services = append(found.Services, state.ToolManagedObject{Object: "Service " + alias, By: by})
 		}
 	}
 	if len(found.Services) == 0 {
 		return
 	}
 	need := func(object, by string) {
-		if slices.ContainsFunc(found.Services, func(svc state.ManagedObject) bool { return svc.By == by }) {
-			found.Needs = append(found.Needs, state.ManagedObject{Object: object, By: by})
+		if slices.ContainsFunc(found.Services, func(svc state.ToolManagedObject) bool { return svc.By == by }) {
+			found.Needs = append(found.Needs, state.ToolManagedObject{Object: object, By: by})
 		}
 	}
 	if v := s.r.Volume; v != nil && v.ActualStorageClass != "" {

@@ -19,7 +19,7 @@ const policiesInterval = 15 * time.Second
 
 // networkPoliciesCheck is the last check of the NetworkPolicies, for one generation of the spec.
 type networkPoliciesCheck struct {
-	found      state.SourcePolicies
+	found      state.BlockingNetworkPolicies
 	at         time.Time
 	generation int64
 }
@@ -37,7 +37,7 @@ func (s *takeoverSourceReader) readNetworkPolicies(ctx context.Context) {
 	s.c.Source.Policies = last.found
 }
 
-func (s *takeoverSourceReader) findBlockingNetworkPolicies(ctx context.Context) (found state.SourcePolicies) {
+func (s *takeoverSourceReader) findBlockingNetworkPolicies(ctx context.Context) (found state.BlockingNetworkPolicies) {
 	var (
 		services  corev1.ServiceList
 		pods      corev1.PodList
@@ -53,7 +53,9 @@ func (s *takeoverSourceReader) findBlockingNetworkPolicies(ctx context.Context) 
 			s.live.Get(ctx, client.ObjectKey{Name: obj.Namespace}, &namespace))
 	}
 	if err != nil {
-		return state.SourcePolicies{Unknown: "the NetworkPolicies (" + state.StripVarying(err.Error()) + ")"}
+		return state.BlockingNetworkPolicies{
+			Unknown: "the NetworkPolicies (" + state.StripVaryingErrorParts(err.Error()) + ")",
+		}
 	}
 	source := network.SourceTargets(s.c, services.Items, pods.Items)
 	if len(source) == 0 && slices.ContainsFunc(policies, func(p networkingv1.NetworkPolicy) bool {

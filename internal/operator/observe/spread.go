@@ -16,14 +16,14 @@ import (
 // findSpareNode looks for a node that could run a member and has none. It does so only while one node holds a majority
 // of the voters.
 func (o *Observer) findSpareNode(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if c.CrowdedNode() == "" || member.OwnAntiAffinity(c.Object) {
+	if c.NodeWithVoterMajority() == "" || member.OwnAntiAffinity(c.Object) {
 		return nil // with the user's own anti-affinity, a new member might not be scheduled on the spare node
 	}
 	nodes, err := o.listNodes(ctx, reader, c)
 	if err != nil {
 		return err
 	}
-	request, taken := scheduling.ForMember(c.Object), namesOfUsedNodes(c)
+	request, taken := scheduling.RequestForNewMember(c.Object), namesOfUsedNodes(c)
 	request.Separation = nil
 	free := slices.DeleteFunc(nodes.Hosts(request, nil), func(name string) bool { return slices.Contains(taken, name) })
 	if len(free) == 0 {
@@ -39,7 +39,7 @@ func findVotersMovableToSpareNode(
 	ctx context.Context, reader client.Reader, c *state.Cluster, nodes scheduling.Nodes,
 ) error {
 	for _, m := range c.Voters() {
-		if m.Volume == nil || m.NodeName() != c.CrowdedNode() {
+		if m.Volume == nil || m.NodeName() != c.NodeWithVoterMajority() {
 			continue
 		}
 		request, err := schedulingRequestOf(ctx, reader, c, m)

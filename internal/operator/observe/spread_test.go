@@ -77,7 +77,7 @@ func TestCountZones_MajorityInOneZone(t *testing.T) {
 		if err := errors.Join(o.readNodes(t.Context(), api, c), o.countZones(t.Context(), api, c)); err != nil {
 			t.Fatal(err)
 		}
-		if got := c.CrowdedZone(); got != want {
+		if got := c.AvoidableMajorityZone(); got != want {
 			t.Errorf("with the zones %q the majority is reported in %q, want %q", zones, got, want)
 		}
 	}

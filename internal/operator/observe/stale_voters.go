@@ -134,7 +134,7 @@ func (o *Observer) detectOutdatedRaftVoterLists(ctx context.Context, c *state.Cl
 	}
 	mem.symptoms = kept
 	if len(kept) > 0 {
-		c.Assess()
+		c.AssessMemberHealth()
 	}
 }
 
@@ -142,7 +142,8 @@ func (o *Observer) detectOutdatedRaftVoterLists(ctx context.Context, c *state.Cl
 // not know. Raft takes entries from such a leader, but drops its answers to reads (raft/node.go, run). Invariant: a
 // member whose disk or network hangs has neither symptom, because it cannot apply an entry of its own in time.
 func (o *Observer) showsOutdatedVoterList(ctx context.Context, c *state.Cluster, m *state.Member) bool {
-	if c.Etcd.Leader == 0 || c.Etcd.Leader == m.ID || !c.Answers(*m) || (!m.Probe.Stalled && !m.Probe.ClaimsLeadership()) {
+	if c.Etcd.Leader == 0 || c.Etcd.Leader == m.ID || !c.RespondsAsItself(*m) ||
+		(!m.Probe.Stalled && !m.Probe.ClaimsLeadership()) {
 		return false
 	}
 	client, err := o.Etcd.Client(Target(c.Object, *m.Pod))

@@ -22,7 +22,7 @@ import (
 // while the cluster needs one or may need a recovery.
 func (o *Observer) readVolumeSupplies(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	lacking := volumesOfUnscheduledPods(c, reasons.LacksVolume)
-	unlaunched := func(m state.Member) bool { return m.Pod == nil && !m.RecordedStarted() }
+	unlaunched := func(m state.Member) bool { return m.Pod == nil && !m.IsRecordedAsStarted() }
 	down := c.Formed() && !c.Etcd.Serving && !c.Hibernated()
 	if c.Ephemeral() || (!down && len(c.Members) > 0 && len(lacking) == 0 && !slices.ContainsFunc(c.Members, unlaunched)) {
 		return nil
@@ -31,7 +31,7 @@ func (o *Observer) readVolumeSupplies(ctx context.Context, reader client.Reader,
 	if member.Unproven(c) {
 		classes = append(classes, member.AsProven(c).NewVolumeClass())
 	}
-	c.Supplies = map[string]state.Supply{}
+	c.Supplies = map[string]state.VolumeSupply{}
 	for _, class := range slices.Compact(classes) {
 		supply, err := o.readVolumeSupply(ctx, reader, c, class)
 		if err != nil && !apierrors.IsForbidden(err) { // the role of an earlier release has no StorageClasses
@@ -47,7 +47,8 @@ func (o *Observer) readVolumeSupplies(ctx context.Context, reader client.Reader,
 // between.
 func markPVCsWithoutFreePV(ctx context.Context, reader client.Reader, c *state.Cluster, lacking []*state.Volume) error {
 	for _, v := range lacking {
-		if s := c.Supplies[v.ActualStorageClass]; !s.Static || (s.CountFitting(v.Request) > 0 && len(s.Released) == 0) {
+		if s := c.Supplies[v.ActualStorageClass]; !s.Static ||
+			(s.CountFittingVolumes(v.Request) > 0 && len(s.Released) == 0) {
 			continue
 		}
 		var all corev1.PersistentVolumeList
@@ -63,16 +64,16 @@ func markPVCsWithoutFreePV(ctx context.Context, reader client.Reader, c *state.C
 
 func (o *Observer) readVolumeSupply(
 	ctx context.Context, reader client.Reader, c *state.Cluster, class string,
-) (state.Supply, error) {
+) (state.VolumeSupply, error) {
 	unbound, static, err := diagnosis.Reader{Live: o.Live}.UnboundPVs(ctx, cmp.Or(o.Cache, reader), class)
 	var nodes scheduling.Nodes
 	if static && len(unbound) > 0 {
 		nodes, err = o.listNodes(ctx, reader, c)
 	}
 	if err != nil {
-		return state.Supply{}, err
+		return state.VolumeSupply{}, err
 	}
-	s := state.Supply{Static: static, Classless: len(unbound) > 0 && unbound[0].Spec.StorageClassName == ""}
+	s := state.VolumeSupply{Static: static, Classless: len(unbound) > 0 && unbound[0].Spec.StorageClassName == ""}
 	for _, pv := range unbound {
 		u := state.UnboundPV{
 			Name: pv.Name, Capacity: pv.Spec.Capacity.Storage().Value(), PV: state.PV{Path: localVolumePath(pv)},

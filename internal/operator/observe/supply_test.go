@@ -17,7 +17,7 @@ func TestMarkNoneFree_NotWhileAVolumeIsBeingBound(t *testing.T) {
 		Spec:       corev1.PersistentVolumeSpec{ClaimRef: &corev1.ObjectReference{UID: "chosen"}},
 	}).Build()
 	c := &state.Cluster{
-		Placement: state.Placement{Supplies: map[string]state.Supply{"local": {Static: true}}},
+		Placement: state.Placement{Supplies: map[string]state.VolumeSupply{"local": {Static: true}}},
 	}
 	chosen := &state.Volume{UID: "chosen", ActualStorageClass: "local"}
 	other := &state.Volume{UID: "other", ActualStorageClass: "local"}

@@ -33,7 +33,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 	t := &state.TLS{
 		Managed:      !certs.HasSource(c.Object),
 		Certificates: map[state.CertificateName]state.Certificate{},
-		Trusts:       map[string]state.Trust{},
+		Trusts:       map[string]state.CABundleConfigMap{},
 		Damaged:      map[string]string{},
 	}
 	t.Peer, t.Client = observeCA(c, secrets, state.PeerSide), observeCA(c, secrets, state.ClientSide)

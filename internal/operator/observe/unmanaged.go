@@ -36,7 +36,7 @@ func (a *etcdResponses) askLocalMemberLists(ctx context.Context, pods []state.Po
 // status reports still count.
 func votersAddedByHand(c *state.Cluster, ownLists []etcd.Member) []state.UnmanagedMember {
 	if len(ownLists) == 0 {
-		return c.Remembered().UnmanagedVoters
+		return c.ReportedWaits().UnmanagedVoters
 	}
 	known := slices.Clone(c.Latch.Launched)
 	for _, in := range records.LatchMembers(c.Object, *c.Latch) {

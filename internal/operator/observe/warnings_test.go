@@ -130,7 +130,7 @@ func TestAddedByHand_WithoutQuorum(t *testing.T) {
 		}
 	}
 	added := state.UnmanagedMember{ID: 0xbeef, PeerURLs: foreign}
-	c.Object.Status.Waits = []v1alpha1.Wait{{Reason: v1alpha1.ReasonUnmanagedMember, Subject: new(state.EncodeUnmanaged([]state.UnmanagedMember{added}))}}
+	c.Object.Status.Waits = []v1alpha1.Wait{{Reason: v1alpha1.ReasonUnmanagedMember, Subject: new(state.EncodeUnmanagedMembers([]state.UnmanagedMember{added}))}}
 	if got := votersAddedByHand(c, nil); len(got) != 1 || got[0].String() != added.String() {
 		t.Errorf("while no member answers: %v, want %v from the status", got, added)
 	}

@@ -307,7 +307,7 @@ func TestCertificates_Trust(t *testing.T) {
 	name := func(b *statetest.Builder) string { return b.Build().TLS.Trust }
 	stale := func() *statetest.Builder {
 		return formed(3).With(func(c *state.Cluster) {
-			c.TLS.Trusts["demo-trust-b"], c.TLS.Trusts["demo-trust-a"] = state.Trust{}, state.Trust{}
+			c.TLS.Trusts["demo-trust-b"], c.TLS.Trusts["demo-trust-a"] = state.CABundleConfigMap{}, state.CABundleConfigMap{}
 		})
 	}
 	fresh := introduced(state.PeerSide).LoseTrusts()

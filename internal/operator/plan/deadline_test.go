@@ -14,7 +14,7 @@ import (
 )
 
 // silenced makes members run without answering the kubelet or the operator.
-func silenced(b *statetest.Builder, process func(now time.Time) state.Process, slots ...int) *statetest.Builder {
+func silenced(b *statetest.Builder, process func(now time.Time) state.UnresponsiveProcess, slots ...int) *statetest.Builder {
 	now := b.Build().Now
 	for _, slot := range slots {
 		b.Unreachable(slot).Member(slot, func(m *state.Member) {
@@ -24,12 +24,14 @@ func silenced(b *statetest.Builder, process func(now time.Time) state.Process, s
 	return b
 }
 
-func hungFor(d time.Duration) func(time.Time) state.Process {
-	return func(now time.Time) state.Process { return state.Process{HungSince: now.Add(-d)} }
+func hungFor(d time.Duration) func(time.Time) state.UnresponsiveProcess {
+	return func(now time.Time) state.UnresponsiveProcess {
+		return state.UnresponsiveProcess{HungSince: now.Add(-d)}
+	}
 }
 
-func alive(busy string) func(time.Time) state.Process {
-	return func(time.Time) state.Process { return state.Process{Busy: busy} }
+func alive(busy string) func(time.Time) state.UnresponsiveProcess {
+	return func(time.Time) state.UnresponsiveProcess { return state.UnresponsiveProcess{Busy: busy} }
 }
 
 func TestDeadline_NoProgress_RequiresAction(t *testing.T) {

@@ -176,7 +176,7 @@ func TestGuards_UnmanagedMembers_WithoutQuorum(t *testing.T) {
 		t.Errorf("the advice is not to save a snapshot and recover: %+v", p)
 	}
 	loss := lossOf(t, inspected())
-	if !loss.OnlyAddedByHand() || loss.Missing[0].Name != "beef" || loss.Missing[0].NodeDown || loss.ChosenSurvivor() == nil {
+	if !loss.AllMissingWereAddedByHand() || loss.Missing[0].Name != "beef" || loss.Missing[0].NodeDown || loss.ChosenSurvivor() == nil {
 		t.Errorf("the loss is %+v, want demo-0 chosen, and only beef missing and not fenced", loss)
 	}
 	nextSteps{

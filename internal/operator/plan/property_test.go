@@ -118,14 +118,14 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 			list = append(list, launchFaults(c, l)...)
 		}
 	case steps.AddLearner:
-		fault(c.Learner() != nil || !c.AllVotersHealthy() || c.SlotOccupied(s.Slot),
+		fault(c.Learner() != nil || !c.AllVotersHealthy() || c.IsOrdinalInUse(s.Slot),
 			"a learner is added beside another, too early, or in an occupied slot")
 		list = append(list, changeFaults(c, quorum.Change{Kind: quorum.AddLearner})...)
 	case steps.MoveLeader:
 		// An unhealthy member comes first, even if it is the leader; a surge member comes last of all.
 		fault(d.Activity == "RotatingCA" && c.MemberByID(s.FromID).Health == state.Healthy && slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-			return m.ID != s.FromID && m.Health == state.Healthy && c.TLS.HasOutdatedTrust(*m.Pod) &&
-				(!m.Surge() || m.Slot < c.Replicas())
+			return m.ID != s.FromID && m.Health == state.Healthy && c.TLS.HasOutdatedCABundle(*m.Pod) &&
+				(!m.IsTemporaryExtraVoter() || m.Slot < c.Replicas())
 		}), "the leader does not come last")
 	case steps.Promote:
 		list = append(list, changeFaults(c, quorum.Change{Kind: quorum.Promote, Member: s.ID})...)
@@ -205,7 +205,7 @@ func removalFaults(c *state.Cluster, m state.Member, record steps.Retire) []stri
 	if m.Health == state.Unknown && !m.Learner && !surplus {
 		list = append(list, "a member of unknown health is blamed")
 	}
-	if m.Health == state.Healthy && !m.Learner && !surplus && (!c.Ephemeral() || !c.TLS.HasOutdatedTrust(*m.Pod)) {
+	if m.Health == state.Healthy && !m.Learner && !surplus && (!c.Ephemeral() || !c.TLS.HasOutdatedCABundle(*m.Pod)) {
 		list = append(list, "a healthy voter is removed that is wanted")
 	}
 	if m.Health == state.Unhealthy && !m.Learner && !surplus && !maybeLost(c, m) {
@@ -227,16 +227,16 @@ func launchFaults(c *state.Cluster, l steps.Launch) []string {
 	var list []string
 	m := c.MemberByID(l.Incarnation.MemberID)
 	switch v := m.Volume; {
-	case m.Pod != nil || c.SlotHeld(m.Slot) || c.HasForeignObject("Pod", m.Name):
+	case m.Pod != nil || c.FormerPodHoldsOrdinal(m.Slot) || c.HasForeignObject("Pod", m.Name):
 		list = append(list, "a Pod is created beside another")
-	case v != nil && (v.Retired || v.Rebound() || v.Terminating):
+	case v != nil && (v.Retired || v.IsReboundToOtherPV() || v.Terminating):
 		list = append(list, "a volume is started that must not be")
-	case l.First && (m.Launched || m.Started || v != nil || m.RecordedStarted()):
+	case l.First && (m.Launched || m.Started || v != nil || m.IsRecordedAsStarted()):
 		list = append(list, "a member is started empty that may have run")
 	case !l.First && v == nil:
 		list = append(list, "a member is resumed without data")
 	}
-	if ran := m.Started || m.RecordedStarted(); ran && !l.Start.Sealed || !ran && l.Start.Sealed {
+	if ran := m.Started || m.IsRecordedAsStarted(); ran && !l.Start.Sealed || !ran && l.Start.Sealed {
 		list = append(list, "the seal does not match whether the member has run")
 	}
 	if l.Incarnation.Slot != m.Slot {
@@ -252,11 +252,11 @@ func podFaults(c *state.Cluster, s steps.DeletePod) []string {
 	for _, m := range c.Members {
 		switch {
 		case m.Pod == nil || m.Pod.UID != s.UID:
-		case (m.Pod.Running || m.Probe.Answered) && !c.TLS.HasOutdatedTrust(*m.Pod) && !ofOldTemplate(c, m):
+		case (m.Pod.Running || m.Probe.Answered) && !c.TLS.HasOutdatedCABundle(*m.Pod) && !ofOldTemplate(c, m):
 			return []string{"the Pod of a running member is deleted"}
 		case m.Pod.Running || m.Probe.Answered:
 			return restartFaults(c, m, false)
-		case c.Ephemeral() && (m.Started || m.RecordedStarted()):
+		case c.Ephemeral() && (m.Started || m.IsRecordedAsStarted()):
 			return []string{"the Pod is deleted that holds a member's data"}
 		}
 	}
@@ -273,7 +273,7 @@ func withData(c *state.Cluster) int {
 	n := 0
 	for _, m := range c.Members {
 		missing := m.Volume == nil && !c.Ephemeral() || m.Pod == nil && c.Ephemeral()
-		if !m.Wiped() && (!missing || !m.Launched) {
+		if !m.FoundVolumeWiped() && (!missing || !m.Launched) {
 			n++
 		}
 	}
@@ -300,11 +300,11 @@ func maybeLost(c *state.Cluster, m state.Member) bool {
 	}
 	_, asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
 	automatic := c.Object.Spec.Repair == nil || !m.Started || asked
-	dataGone := m.Wiped() || c.Ephemeral() && (m.Pod == nil || m.Pod.Finished) || !c.Ephemeral() && m.Volume == nil ||
-		m.Rebound() || m.Volume != nil && (m.Volume.Terminating || m.Volume.PV != nil && (m.Volume.PV.Gone || m.Volume.PV.NoNode()))
+	dataGone := m.FoundVolumeWiped() || c.Ephemeral() && (m.Pod == nil || m.Pod.Finished) || !c.Ephemeral() && m.Volume == nil ||
+		m.IsReboundToOtherPV() || m.Volume != nil && (m.Volume.Terminating || m.Volume.PV != nil && (m.Volume.PV.Gone || m.Volume.PV.HasNoNodeToAttach()))
 	outOfReach := !node.Ready && !m.Probe.Answered && c.Now.Sub(node.NotReadySince) >= 5*time.Minute &&
 		(m.Peer == state.PeerInactive || node.OutOfService)
 	crashes := m.Pod != nil && !m.Pod.Running && m.Pod.Restarts >= 3 && m.Peer != state.PeerActive
-	trusts := m.Pod != nil && c.TLS.HasOutdatedTrust(*m.Pod)
+	trusts := m.Pod != nil && c.TLS.HasOutdatedCABundle(*m.Pod)
 	return automatic && (dataGone || outOfReach || crashes || asked) || trusts
 }

@@ -125,7 +125,7 @@ func authorityFaults(c *state.Cluster, s steps.SetAuthority) []string {
 				"while a certificate of another CA is published")
 		}
 		for _, m := range c.Members {
-			fault(m.Pod != nil && !c.TLS.ServesCurrent(m), "while "+m.Name+" serves something else")
+			fault(m.Pod != nil && !c.TLS.ServesCurrentCertificates(m), "while "+m.Name+" serves something else")
 		}
 		for _, p := range pods {
 			fault(!c.TLS.PodTrusts(p, s.Side, a.Signer), "while Pod "+p.Name+" trusts only the former one")
@@ -158,7 +158,7 @@ func restartFaults(c *state.Cluster, m state.Member, inPlace bool) []string {
 		}
 	}
 	fault(!c.TLS.Usable(), "it could not start again")
-	fault(!inPlace && (m.Volume == nil || m.Volume.Terminating || m.Volume.Retired || m.Volume.Rebound()),
+	fault(!inPlace && (m.Volume == nil || m.Volume.Terminating || m.Volume.Retired || m.Volume.IsReboundToOtherPV()),
 		"its data is lost with it")
 	if !c.Formed() || !c.Etcd.Serving && cutOff(c, *m.Pod) || m.Health == state.Unknown && cutOff(c, *m.Pod) && ready(c, m) {
 		return list

@@ -182,7 +182,7 @@ func (d *dice) template(p *state.Pod) {
 
 // surroundings are what is known of the member's volume, its peers and its past.
 func (d *dice) surroundings(m *state.Member) {
-	m.Peer = state.Peer(d.n(3))
+	m.Peer = state.LeaderConnection(d.n(3))
 	if m.Volume != nil && d.one(4) {
 		m.Volume.PV = &state.PV{Gone: d.one(6), Terminating: d.one(6), Searched: d.one(2)}
 		if d.one(2) {

@@ -17,7 +17,7 @@ func TestRepair_NodeDown_Member(t *testing.T) {
 	dead := func(b *statetest.Builder) *statetest.Builder {
 		return b.Member(1, func(m *state.Member) { m.Probe, m.Pod.Ready, m.Peer = state.Probe{}, false, state.PeerInactive })
 	}
-	peer := func(p state.Peer) func(*state.Member) { return func(m *state.Member) { m.Peer = p } }
+	peer := func(p state.LeaderConnection) func(*state.Member) { return func(m *state.Member) { m.Peer = p } }
 	const long = 5 * time.Minute
 	inZone := func(m *state.Member) { m.Volume.PV = &state.PV{Searched: true, Zonal: true} }
 	waiting := func(since time.Duration) *statetest.Builder {

@@ -34,7 +34,7 @@ func TestReseed_Holder_FollowsTheCopy(t *testing.T) {
 	}
 	heldOn := func(m takeoverCase, node string) takeoverCase {
 		return m.and(func(c *state.Cluster, r *state.Reseed) {
-			c.Holder = &state.Holder{Pod: holderPod, Volume: r.Volume.Name, Node: node}
+			c.Holder = &state.VolumeHolderPod{Pod: holderPod, Volume: r.Volume.Name, Node: node}
 		})
 	}
 	ready := state.Node{Ready: true}
@@ -90,7 +90,7 @@ func TestReseed_Holder_HandsOverToFirstMember(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(row.cluster.With(onNodes(2)).With(func(c *state.Cluster) {
-				c.Holder = &state.Holder{Pod: holderPod, Volume: c.Members[0].Volume.Name, Node: "node-0"}
+				c.Holder = &state.VolumeHolderPod{Pod: holderPod, Volume: c.Members[0].Volume.Name, Node: "node-0"}
 			}).Build())
 			if got := holderChange(d); got != row.want {
 				t.Errorf("the holder is %q, want %q", got, row.want)
@@ -115,7 +115,7 @@ func TestReseed_Holder_PlacesFirstMember(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := statetest.Formed(1).Unlisted().NotServing().NoPod(0).With(onNodes(2)).Build()
 			c.Nodes["node-0"] = row.node
-			c.Holder = &state.Holder{Pod: holderPod, Volume: c.Members[0].Volume.Name, Node: "node-0", Locks: row.locks}
+			c.Holder = &state.VolumeHolderPod{Pod: holderPod, Volume: c.Members[0].Volume.Name, Node: "node-0", Locks: row.locks}
 			step, starts := plan.Next(c).Step.(steps.StartMembers)
 			if !starts {
 				t.Fatal("the member is not started")

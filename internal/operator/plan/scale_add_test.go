@@ -218,11 +218,13 @@ func TestScale_Learner_NoSnapshotReplacedOnRequest(t *testing.T) {
 }
 
 func TestScale_Learner_HangingSnapshotIsNotAwaited(t *testing.T) {
-	empty := func(ago time.Duration) func(time.Time) state.Process {
-		return func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-ago)} }
+	empty := func(ago time.Duration) func(time.Time) state.UnresponsiveProcess {
+		return func(now time.Time) state.UnresponsiveProcess {
+			return state.UnresponsiveProcess{EmptySince: now.Add(-ago)}
+		}
 	}
 	for name, row := range map[string]struct {
-		process func(time.Time) state.Process
+		process func(time.Time) state.UnresponsiveProcess
 		sending time.Duration
 		starved bool
 	}{
@@ -242,14 +244,20 @@ func TestScale_Learner_HangingSnapshotIsNotAwaited(t *testing.T) {
 
 func TestScale_Learner_NoSnapshotAddedAgain(t *testing.T) {
 	for name, row := range map[string]struct {
-		process func(time.Time) state.Process
+		process func(time.Time) state.UnresponsiveProcess
 		removed bool
 		failed  int
 	}{
-		"three attempts have failed": {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Hour)} }, false, 3},
-		"empty for long":             {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-75 * time.Second)} }, true, 2},
-		"DNS may be stale":           {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Minute)} }, false, 0},
-		"a long transfer":            {alive("receiving a snapshot"), false, 0},
+		"three attempts have failed": {func(now time.Time) state.UnresponsiveProcess {
+			return state.UnresponsiveProcess{EmptySince: now.Add(-time.Hour)}
+		}, false, 3},
+		"empty for long": {func(now time.Time) state.UnresponsiveProcess {
+			return state.UnresponsiveProcess{EmptySince: now.Add(-75 * time.Second)}
+		}, true, 2},
+		"DNS may be stale": {func(now time.Time) state.UnresponsiveProcess {
+			return state.UnresponsiveProcess{EmptySince: now.Add(-time.Minute)}
+		}, false, 0},
+		"a long transfer": {alive("receiving a snapshot"), false, 0},
 	} {
 		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
 		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()

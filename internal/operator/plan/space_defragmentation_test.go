@@ -120,44 +120,44 @@ func TestSpace_MaintenanceWindow_NeverOccurs(t *testing.T) {
 // etcd 3.7 does not delete the files of an interrupted defragmentation.
 func TestSpace_Defragmentation_LeftoverFiles(t *testing.T) {
 	const container, mib = "container-of-demo-1", 1 << 20
-	three := func(release string, recorded state.Copies) *statetest.Builder {
+	three := func(release string, recorded state.DefragmentationLeftovers) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database("1Gi", "400Mi", 1).ClusterVersion(releases.Minor(release)).
 			Spec(version(release)).RunVersion(release, 0, 1, 2).Member(1, func(m *state.Member) {
 			m.Pod.ContainerID, m.Volume.Copies = container, recorded
 		})
 	}
 	record := func(left int64) steps.Step {
-		return steps.RecordCopies{Volume: volume(statetest.Formed(3), 1), Copies: state.Copies{Left: left}}
+		return steps.RecordCopies{Volume: volume(statetest.Formed(3), 1), Copies: state.DefragmentationLeftovers{Left: left}}
 	}
 	resting := func(m *state.Member) { m.Defragmentation = endedAgo(time.Minute, "") }
 	scenarios{
 		"none if it finished in the same container": {
-			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []steps.Step{record(0)},
+			cluster: three("3.7.3", state.DefragmentationLeftovers{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []steps.Step{record(0)},
 		},
 		"unknown while it is running": {
-			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) { m.Defragmentation.Running = true }),
+			cluster: three("3.7.3", state.DefragmentationLeftovers{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) { m.Defragmentation.Running = true }),
 			absent:  []steps.Step{steps.RecordCopies{}}, blocked: []string{"Defragmenting of demo-1"},
 		},
 		"unknown if it failed, perhaps because the container just exited": {
-			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) {
+			cluster: three("3.7.3", state.DefragmentationLeftovers{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) {
 				m.Defragmentation = endedAgo(time.Minute, "connection lost")
 			}),
 			absent: []steps.Step{steps.RecordCopies{}}, wake: 9 * time.Minute, pending: []string{"Defragmenting of demo-1"},
 		},
 		"a copy, when the container was another one": {
-			cluster: three("3.7.3", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
+			cluster: three("3.7.3", state.DefragmentationLeftovers{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
 			ensures: []steps.Step{record(300 * mib)}, pending: []string{"Defragmenting of demo-1: 300Mi"},
 		},
 		"it is tried again while there is room": {
-			cluster: three("3.7.3", state.Copies{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1),
+			cluster: three("3.7.3", state.DefragmentationLeftovers{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1),
 			pending: []string{"Defragmenting of demo-1: 300Mi"},
 		},
 		"it is not retried if the database could no longer grow to its quota": {
-			cluster: three("3.7.3", state.Copies{Left: 3 << 30}),
+			cluster: three("3.7.3", state.DefragmentationLeftovers{Left: 3 << 30}),
 			pending: []string{"Defragmenting of demo-1: 3Gi", "Defragmenting of demo-1: storage.size"},
 		},
 		"none if etcd deletes them at startup": {
-			cluster: three("3.6.16", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
+			cluster: three("3.6.16", state.DefragmentationLeftovers{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
 			ensures: []steps.Step{record(0)},
 		},
 	}.run(t)
@@ -215,10 +215,10 @@ func TestSpace_Drain_RestartForDefragmentationHashesNoData(t *testing.T) {
 	c := withoutClients(time.Minute).Member(1, awaiting).Member(1, func(m *state.Member) { m.Pod.AfterCleanStop = true }).Build()
 	m := c.Members[1]
 	var recorded steps.Step = steps.RecordCompared{Member: m.Name, PodUID: m.Pod.UID, Container: m.Pod.ContainerID}
-	if ensures := plan.Next(c).Ensures; len(c.ToCompare()) > 0 || !slices.Contains(ensures, recorded) {
-		t.Errorf("%d members are hashed, and the ensures are %v", len(c.ToCompare()), ensures)
+	if ensures := plan.Next(c).Ensures; len(c.VotersToHash()) > 0 || !slices.Contains(ensures, recorded) {
+		t.Errorf("%d members are hashed, and the ensures are %v", len(c.VotersToHash()), ensures)
 	}
-	if later := withoutClients(time.Minute).Member(1, awaiting).Build().ToCompare(); len(later) != 3 {
+	if later := withoutClients(time.Minute).Member(1, awaiting).Build().VotersToHash(); len(later) != 3 {
 		t.Errorf("after a later start of that Pod, %d members are hashed, want 3", len(later))
 	}
 }

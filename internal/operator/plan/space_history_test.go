@@ -53,7 +53,7 @@ func autoCompacted(mode v1alpha1.AutoCompactionMode, retention string) func(*v1a
 
 // mostlyCurrent is a database that was never compacted, and has little to compact.
 func mostlyCurrent(c *state.Cluster) {
-	c.Etcd.History = state.History{Growing: true, MostlyCurrent: true}
+	c.Etcd.History = state.RevisionHistory{Growing: true, MostlyCurrent: true}
 }
 
 func TestSpace_History_GrowthIsReported(t *testing.T) {

@@ -18,7 +18,7 @@ func compactable(s *v1alpha1.EtcdClusterSpec) {
 
 func history(compacted bool) func(*state.Cluster) {
 	return func(c *state.Cluster) {
-		c.Etcd.History = state.History{Known: true, Revision: 5000, Compacted: compacted}
+		c.Etcd.History = state.RevisionHistory{Known: true, Revision: 5000, Compacted: compacted}
 	}
 }
 
@@ -31,8 +31,8 @@ func transferLeadership(b *statetest.Builder, from, to int) steps.Step {
 }
 
 // endedAgo is an operation that ended before the observation, with an error unless that is empty.
-func endedAgo(d time.Duration, err string) state.Operation {
-	return state.Operation{Ended: statetest.Now.Add(-d), Err: err}
+func endedAgo(d time.Duration, err string) state.BackgroundOperation {
+	return state.BackgroundOperation{Ended: statetest.Now.Add(-d), Err: err}
 }
 
 func TestSpace_NoSpace_Repair(t *testing.T) {

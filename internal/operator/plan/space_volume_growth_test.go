@@ -164,7 +164,7 @@ func TestSpace_VolumeGrowth_Reporting(t *testing.T) {
 	inUse := func(b *statetest.Builder) *statetest.Builder {
 		return b.Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).With(func(c *state.Cluster) {
 			for i := range c.Members {
-				c.Members[i].Volume.Growth = state.Growth{Waiting: "ControllerResizeError: in use", Failed: true, InUse: true}
+				c.Members[i].Volume.Growth = state.VolumeExpansion{Waiting: "ControllerResizeError: in use", Failed: true, InUse: true}
 			}
 		})
 	}
@@ -185,7 +185,7 @@ func TestSpace_VolumeGrowth_Reporting(t *testing.T) {
 		},
 		"a provider that has given up is reported": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi"))).Member(2, func(m *state.Member) {
-				m.Volume.Growth = state.Growth{Failed: true, Infeasible: true, Waiting: "ControllerResizeError: no room"}
+				m.Volume.Growth = state.VolumeExpansion{Failed: true, Infeasible: true, Waiting: "ControllerResizeError: no room"}
 			}),
 			blocked: []string{
 				"VolumeGrowthRefused with action: demo-2-33dd4db283440442 | 8Gi | 16Gi", "VolumeGrowing: 8Gi | 16Gi",

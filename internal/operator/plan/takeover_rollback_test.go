@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func (m takeoverCase) answers(answer *state.SourceAnswer) takeoverCase {
+func (m takeoverCase) answers(answer *state.TakeoverSourceStatus) takeoverCase {
 	return m.and(func(c *state.Cluster, _ *state.Reseed) {
 		c.Source = &state.TakeoverSource{Answer: answer, Err: "connection refused"}
 	})
@@ -20,7 +20,7 @@ func (m takeoverCase) answers(answer *state.SourceAnswer) takeoverCase {
 // returned means that the source has proven its data for the current spec.
 func (m takeoverCase) returned() takeoverCase {
 	return m.and(func(c *state.Cluster, r *state.Reseed) {
-		r.Takeover.Return = &state.SourceReturn{At: c.Now, Generation: c.Object.Generation}
+		r.Takeover.Return = &state.RollbackSourceProof{At: c.Now, Generation: c.Object.Generation}
 	})
 }
 
@@ -33,14 +33,16 @@ func (m takeoverCase) withoutPods() takeoverCase {
 }
 
 func TestTakeover_RollBack(t *testing.T) {
-	asked := func(answer *state.SourceAnswer) takeoverCase { return tookOver().rollBack(true).answers(answer) }
-	stopped := func(answer *state.SourceAnswer) takeoverCase { return asked(answer).returned().withoutPods() }
+	asked := func(answer *state.TakeoverSourceStatus) takeoverCase {
+		return tookOver().rollBack(true).answers(answer)
+	}
+	stopped := func(answer *state.TakeoverSourceStatus) takeoverCase { return asked(answer).returned().withoutPods() }
 	givenUp := func(resumed bool) takeoverCase {
-		return stopped(&state.SourceAnswer{Revision: 41}).rollBack(false).and(func(_ *state.Cluster, r *state.Reseed) {
+		return stopped(&state.TakeoverSourceStatus{Revision: 41}).rollBack(false).and(func(_ *state.Cluster, r *state.Reseed) {
 			r.Takeover.RolledBack, r.Takeover.Resumed = true, resumed
 		})
 	}
-	intact, empty := &state.SourceAnswer{Fenced: true, Revision: 40}, &state.SourceAnswer{Revision: 99}
+	intact, empty := &state.TakeoverSourceStatus{Fenced: true, Revision: 40}, &state.TakeoverSourceStatus{Revision: 99}
 	record, first := tookOver().record().Object, tookOver().Build().Members[0].Pod
 	stop := steps.DeletePod{Name: first.Name, UID: first.UID, Why: "the cluster returns to the source"}
 	askedAgain := asked(nil).returned().and(func(c *state.Cluster, _ *state.Reseed) { c.Object.Generation += 2 })

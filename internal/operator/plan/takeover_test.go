@@ -99,7 +99,7 @@ func (m takeoverCase) unwitnessed() takeoverCase {
 func trying(b *statetest.Builder) takeoverCase {
 	return takeoverCase{adopting(b).Restoring(takeoverRequest()).Seeded()}.and(func(c *state.Cluster, r *state.Reseed) {
 		r.Volume.Started, r.Volume.Request = false, new(member.StorageSize(c.Object)).Value()
-		c.Source = &state.TakeoverSource{Answering: []string{oldService, oldMember}, Answer: &state.SourceAnswer{}}
+		c.Source = &state.TakeoverSource{Answering: []string{oldService, oldMember}, Answer: &state.TakeoverSourceStatus{}}
 	})
 }
 
@@ -114,7 +114,7 @@ func consented() takeoverCase {
 func fenced() takeoverCase {
 	return consented().running().and(func(c *state.Cluster, r *state.Reseed) {
 		r.Takeover.FencedAt = c.Now
-		c.Source.Revision, c.Source.Answer = 40, &state.SourceAnswer{Fenced: true, Revision: 40, AuthRevision: 7}
+		c.Source.Revision, c.Source.Answer = 40, &state.TakeoverSourceStatus{Fenced: true, Revision: 40, AuthRevision: 7}
 	})
 }
 
@@ -317,7 +317,7 @@ func TestTakeover_Cancel(t *testing.T) {
 		"spec.etcd":                copied().silent().and(func(_ *state.Cluster, r *state.Reseed) { r.Takeover.Trial.LargestValue = 2 << 20 }),
 		"rollBack was set":         copied().silent().rollBack(true),
 		"spec.tls or":              copied().silent().and(func(_ *state.Cluster, r *state.Reseed) { r.Takeover.Fence++ }),
-		"with less data":           copied().source(func(s *state.TakeoverSource) { s.Answer = &state.SourceAnswer{Revision: 1} }),
+		"with less data":           copied().source(func(s *state.TakeoverSource) { s.Answer = &state.TakeoverSourceStatus{Revision: 1} }),
 		"raised the alarm NOSPACE": copied().silent().source(func(s *state.TakeoverSource) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),
 		"did not finish within":    consented().running().source(func(s *state.TakeoverSource) { s.Answer, s.Err = nil, "timed out" }).after(time.Hour),
 		"for an earlier reason": copied().silent().and(func(_ *state.Cluster, r *state.Reseed) {

@@ -89,9 +89,9 @@ func TestTakeover_TrialWarnings(t *testing.T) {
 	secured := func(version string) takeoverCase {
 		return found(func(r *podresult.SourceReport) { r.Authentication, r.Version = true, version })
 	}
-	release := func(objects ...string) (all []state.ManagedObject) {
+	release := func(objects ...string) (all []state.ToolManagedObject) {
 		for _, object := range objects {
-			all = append(all, state.ManagedObject{Object: object, By: "Helm release shop"})
+			all = append(all, state.ToolManagedObject{Object: object, By: "Helm release shop"})
 		}
 		return all
 	}
@@ -188,7 +188,7 @@ func TestTakeover_OnlyReachedEndpointsAreDialed(t *testing.T) {
 
 func TestTakeover_AdviceQuotesOwner(t *testing.T) {
 	d := plan.Next(tried().and(func(c *state.Cluster, _ *state.Reseed) {
-		c.Aliases = []state.Alias{{Name: "old", Manager: state.MemberManager{Kind: state.ManagerOperator, Owner: "etcd", Name: "a;b"}}}
+		c.Aliases = []state.Alias{{Name: "old", Manager: state.ExternalMemberManager{Kind: state.ManagerOperator, Owner: "etcd", Name: "a;b"}}}
 	}).Build())
 	if got := d.Problems.Blockers()[0].Advice(); !strings.Contains(got.String(), "delete 'etcd/a;b' --cascade") {
 		t.Errorf("the advice is %s", got)

@@ -164,7 +164,7 @@ func (h *History) judgeMember(c *state.Cluster, m state.Member) memberHistory {
 		known.lastSlow = c.Now // it is down, or the others wait for it
 	case calm >= relapseTime:
 		*v = state.Slowness{}
-	case calm >= v.RecoveryTime():
+	case calm >= v.TimeUntilClientsReturn():
 		*v = state.Slowness{Episodes: v.Episodes}
 	}
 	v.Recovering = v.Outlier && c.Now.Sub(known.lastSlow) > calmGap

@@ -147,12 +147,12 @@ func whyNoQuorum(c *state.Cluster) string {
 	switch loss := quorumloss.Current(c); {
 	case loss == nil:
 		return "quorum is lost, so clients cannot write: " + describeUnhealthy(c)
-	case loss.Rebound():
+	case loss.HasSurvivorOnOtherPV():
 		return "the data came back on other PersistentVolumes, and the cluster needs a recovery to use it: " +
 			"status.quorumLoss shows the plan"
 	case len(loss.Missing) == 0:
 		return "no majority can start on the volumes as they are: status.quorumLoss shows how to recover their data"
-	case loss.OnlyAddedByHand():
+	case loss.AllMissingWereAddedByHand():
 		return "voters that were added by hand keep the members from being a majority: status.quorumLoss shows how to " +
 			"recover with their data"
 	default:
@@ -191,7 +191,7 @@ func quorumMayBeUnreachable(c *state.Cluster) bool {
 
 // overloadProblem returns the problem that reads time out, with a description of the unhealthy voters.
 func overloadProblem(c *state.Cluster) reasons.Problem {
-	return reasons.ReadsTimeOut.With(cmp.Or(c.UnhealthyVoters(), "the members respond, but too slowly"))
+	return reasons.ReadsTimeOut.With(cmp.Or(c.DescribeUnhealthyVoters(), "the members respond, but too slowly"))
 }
 
 // readsTimeOut reports whether a majority answers the operator and follows a leader, although no read has succeeded.
@@ -342,5 +342,5 @@ func needsAction(m state.Member, waits []v1alpha1.Wait) bool {
 }
 
 func describeUnhealthy(c *state.Cluster) string {
-	return cmp.Or(c.UnhealthyVoters(), "etcd does not respond: "+c.Etcd.Err)
+	return cmp.Or(c.DescribeUnhealthyVoters(), "etcd does not respond: "+c.Etcd.Err)
 }

@@ -37,7 +37,7 @@ func TestGrace_FollowsTheHarm(t *testing.T) {
 	}
 	drained := func(c *state.Cluster) { c.Nodes["node-0"] = state.Node{Ready: true, Unschedulable: true} }
 	learner := func() *statetest.Builder { return statetest.Formed(3).Replicas(5).Learner(3).Launch(3) }
-	resizing := func(g state.Growth) *statetest.Builder {
+	resizing := func(g state.VolumeExpansion) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").MaxSize("16Gi").Request("16Gi", 0, 1, 2).
 			Member(0, func(m *state.Member) { m.Volume.Growth = g })
 	}
@@ -50,8 +50,8 @@ func TestGrace_FollowsTheHarm(t *testing.T) {
 		"a voter waits for its disk":    {statetest.Formed(3).Member(1, attaching), 17},
 		"a learner waits for its disk":  {learner().Member(3, attaching), 17},
 		"a voter waits for maintenance": {statetest.Formed(3).Leader(1).Member(0, pending).With(drained), 30},
-		"a resize is retried":           {resizing(state.Growth{Failed: true}), 15},
-		"a resize is infeasible":        {resizing(state.Growth{Failed: true, Infeasible: true}), 0},
+		"a resize is retried":           {resizing(state.VolumeExpansion{Failed: true}), 15},
+		"a resize is infeasible":        {resizing(state.VolumeExpansion{Failed: true, Infeasible: true}), 0},
 		"the only member has no node":   {statetest.Formed(1).Member(0, pending).With(drained).Unlisted().NotServing(), 0},
 		"the only member is restarting": {statetest.Formed(1).Member(0, attaching).Unlisted().NotServing(), 1},
 	} {

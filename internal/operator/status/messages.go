@@ -21,7 +21,7 @@ const (
 
 // stableMessage fits a message into a condition, and removes details that differ between attempts.
 func stableMessage(message string) string {
-	return state.Truncate(state.StripVarying(message), MaxMessage)
+	return state.Truncate(state.StripVaryingErrorParts(message), MaxMessage)
 }
 
 // joinMessages builds a condition's message from the sentences and the problems, without repeating anything. A problem
@@ -66,7 +66,9 @@ func appendNewSentences(said, more []string) []string {
 func DescribeStep(d plan.Decision) string { return withReason(d.Step.String(), d.Reason) }
 
 // DescribeCompletedStep describes a completed step and its reason in the past tense, for the step's event.
-func DescribeCompletedStep(d plan.Decision) string { return withReason(steps.Done(d.Step), d.Reason) }
+func DescribeCompletedStep(d plan.Decision) string {
+	return withReason(steps.DescribeExecuted(d.Step), d.Reason)
+}
 
 func withReason(step, reason string) string {
 	if reason == "" || strings.Contains(step, reason) {

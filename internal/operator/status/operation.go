@@ -144,6 +144,6 @@ func onlyExtraMembersMustMove(c *state.Cluster) bool {
 // continues as a repair if the Pod stops first.
 func isLosingVolume(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-		return m.Sealed() && health.WhyLostIfPodStops(c, m) != ""
+		return m.IsBarredFromEmptyStart() && health.WhyLostIfPodStops(c, m) != ""
 	})
 }

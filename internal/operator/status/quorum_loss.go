@@ -29,7 +29,7 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	if r := c.ActiveReseed(); r.Kind() == state.KindQuorumLoss && quorumloss.SourceFailure(c, r) == "" {
 		s.Recovering = ptr.To(true)
 	}
-	if loss.Rebound() {
+	if loss.HasSurvivorOnOtherPV() {
 		s.Rebound = ptr.To(true)
 	}
 	for _, survivor := range loss.Survivors {

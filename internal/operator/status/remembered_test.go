@@ -16,7 +16,7 @@ import (
 )
 
 // rememberedAfter reports the problem for that long, stores the status as JSON, and decodes it.
-func rememberedAfter(t *testing.T, d time.Duration, p reasons.Problem) state.Remembered {
+func rememberedAfter(t *testing.T, d time.Duration, p reasons.Problem) state.DecodedStatusWaits {
 	t.Helper()
 	c := statetest.Formed(3).Build()
 	for _, c.Now = range []time.Time{c.Now, c.Now.Add(d)} {
@@ -29,10 +29,10 @@ func rememberedAfter(t *testing.T, d time.Duration, p reasons.Problem) state.Rem
 			t.Fatal(err)
 		}
 	}
-	return c.Remembered()
+	return c.ReportedWaits()
 }
 
-// roundTrip is a problem that was reported for some time, and what a field of state.Remembered must hold then.
+// roundTrip is a problem that was reported for some time, and what a field of state.DecodedStatusWaits must hold then.
 type roundTrip struct {
 	problem reasons.Problem
 	after   time.Duration
@@ -53,13 +53,13 @@ func roundTrips() map[string][]roundTrip {
 	awaited, pending := reasons.AwaitedMember.With("demo-1 is down").Blocking(), reasons.Unschedulable.With("no node")
 	stall := reasons.NoProgress.With("an hour ago")
 	stall.Since = began.Add(-time.Hour)
-	kills := []state.ReportedKill{{Member: "demo-1", Subject: reasons.OOMKill(1 << 30).Subject, At: began}}
+	kills := []state.ReportedOOMKill{{Member: "demo-1", Subject: reasons.OOMKill(1 << 30).Subject, At: began}}
 	return map[string][]roundTrip{
 		"MemberProblems":    {{image, 0, map[string][]state.MemberProblem{"demo-1": {{Problem: image, Due: true}}}}},
 		"OOMKills":          {{reasons.OOMKill(1 << 30).Of("demo-1"), 0, kills}, {reasons.PastOOMKill(1 << 30).Of("demo-1"), 0, kills}},
 		"PodRefusal":        {{quota.ShownAs(v1alpha1.ReasonActionFailed, "create the Pod"), 0, &quota}},
 		"FullNodes":         {{full, 0, reasons.Problems{full}}},
-		"UnmanagedVoters":   {{reasons.Wait(v1alpha1.ReasonUnmanagedMember, "ab").About(state.EncodeUnmanaged(voters)), 0, voters}},
+		"UnmanagedVoters":   {{reasons.Wait(v1alpha1.ReasonUnmanagedMember, "ab").About(state.EncodeUnmanagedMembers(voters)), 0, voters}},
 		"HashesDiffer":      {{reasons.HashesDiffer.Problem(), 0, true}},
 		"PrefixNotEnforced": {{reasons.PrefixNotEnforced.About("3.6.16"), 0, true}},
 		"AlmostFull":        {{almostFull, 0, true}, {reasons.KeysAlmostFillQuota.With("80%"), 0, true}, {growing, 0, false}},
@@ -97,7 +97,7 @@ func TestRemembered_RoundTrip(t *testing.T) {
 			a.Advice() == b.Advice()
 	})
 	rows := roundTrips()
-	for field := range reflect.TypeFor[state.Remembered]().Fields() {
+	for field := range reflect.TypeFor[state.DecodedStatusWaits]().Fields() {
 		t.Run(field.Name, func(t *testing.T) {
 			if len(rows[field.Name]) == 0 {
 				t.Fatal("the field has no row in roundTrips")

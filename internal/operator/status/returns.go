@@ -27,7 +27,7 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 		return false // a graceful stop, but one that no one has planned, and that no PodDisruptionBudget prevents
 	case p == nil && !m.NoPodSince.IsZero() && c.Now.Sub(m.NoPodSince) >= returnTime:
 		return false // Kubernetes refuses its Pod or its PVC, or the operator does not get to create them
-	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:
+	case !m.Started && !m.IsRecordedAsStarted(), m.Defragmentation.Running:
 		return true
 	case p == nil:
 		return d.StartsMember(m) || awaitsTurnToStart(c, m) || leavesAsPlanned(c, m)
@@ -45,7 +45,7 @@ func restartsInTime(c *state.Cluster, m state.Member) bool {
 		return p.NotReadySince.IsZero() || c.Now.Sub(p.NotReadySince) < returnTime
 	case p.Ready && m.RunsOldImage():
 		return true // its kubelet has not yet acted on the new image
-	case p.Ready && m.Probe.Answered && !m.Sealed():
+	case p.Ready && m.Probe.Answered && !m.IsBarredFromEmptyStart():
 		return p.RunningFor < returnTime // the operator has yet to record its first start
 	case p.Ready, m.StoppedServing(), p.Finished, p.LastExit != nil && !health.ExitedGracefully(*p.LastExit):
 		return false

@@ -175,7 +175,7 @@ func setQuorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	s.Quorum = &v1alpha1.QuorumStatus{
 		Voters: ptr.To(int32(v.Voters)), Healthy: ptr.To(int32(v.Healthy)), Required: ptr.To(int32(v.Required)),
 		FailureTolerance: ptr.To(int32(v.FailureTolerance())), Summary: fmt.Sprintf("%d/%d", v.Healthy, v.Voters),
-		MajorityNode: nilWhenEmpty(c.CrowdedNode()), MajorityZone: nilWhenEmpty(c.CrowdedZone()),
+		MajorityNode: nilWhenEmpty(c.NodeWithVoterMajority()), MajorityZone: nilWhenEmpty(c.AvoidableMajorityZone()),
 	}
 }
 

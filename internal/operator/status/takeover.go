@@ -54,12 +54,12 @@ func showsCopiedRevision(c *state.Cluster, r *state.Reseed) bool {
 	return (r != c.ActiveReseed() && !c.IsTakeoverCanceled(r)) || takeovers.AwaitsSourceStop(c, r)
 }
 
-func trialCopyStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
+func trialCopyStatus(t *state.TrialCopy) *v1alpha1.TakeOverStatus {
 	s := &v1alpha1.TakeOverStatus{
 		SourceID: metadata.FormatID(t.ClusterID), SourceVersion: nilWhenEmpty(t.Version), Size: new(t.Size),
 		Keys: new(int64(t.Keys)), TrialTime: timeTruncatedToSeconds(t.At),
 		ExpectedPause: &metav1.Duration{Duration: takeovers.ExpectedWritePause(t)},
-		CopyTime:      &metav1.Duration{Duration: t.CopyTime()},
+		CopyTime:      &metav1.Duration{Duration: t.EstimatedCopyTime()},
 	}
 	for _, m := range t.Members[:min(len(t.Members), maxSourceMembers)] {
 		s.Members = append(s.Members, m.Name)
@@ -97,9 +97,9 @@ func timeTruncatedToSeconds(t time.Time) *metav1.Time {
 // describeBeforeQuorum returns the reason and message for the conditions of a cluster that has never had a quorum.
 func describeBeforeQuorum(c *state.Cluster) (reason, message string) {
 	if r := c.Takeover(); r != nil {
-		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
+		return r.MessageParts().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}
-	if c.WouldIgnoreRetained() || c.ActiveReseed().Kind() == state.KindQuorumLoss {
+	if c.WouldIgnoreRetainedPVCs() || c.ActiveReseed().Kind() == state.KindQuorumLoss {
 		return v1alpha1.ReasonResuming, "no member runs until the data of the earlier cluster is recovered or given up"
 	}
 	return v1alpha1.ReasonBootstrapping, firstStart

@@ -182,7 +182,8 @@ func describeCAChange(c *state.Cluster) string {
 			return "the " + string(side) + " CA is being replaced"
 		}
 	}
-	if slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.HasCertificates() && c.TLS.HasOutdatedTrust(p) }) {
+	hasOldBundle := func(p state.Pod) bool { return p.HasCertificates() && c.TLS.HasOutdatedCABundle(p) }
+	if slices.ContainsFunc(c.Pods(), hasOldBundle) {
 		return "members must restart to load the current CA bundle"
 	}
 	return ""

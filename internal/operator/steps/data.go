@@ -10,8 +10,9 @@ import (
 )
 
 type (
-	// ResizeVolumes changes the size that PVCs request; an ensure. It destroys nothing: Kubernetes either expands a volume
-	// or leaves it unchanged, and lets a PVC request less only while its volume is smaller still.
+	// ResizeVolumes changes the size that PVCs request. The step is harmless, and runs alongside others (as an ensure). It
+	// destroys nothing: Kubernetes either expands a volume or leaves it unchanged, and lets a PVC request less only while
+	// its volume is smaller still.
 	ResizeVolumes struct {
 		// Size is the new request, and SizeInSpec the spec's storage.size that the PVCs record with it, both in bytes.
 		Size       int64
@@ -21,15 +22,17 @@ type (
 		Full bool
 		Why  string
 	}
-	// RecordSizeInSpec records on a volume the size, in bytes, that the spec asked for; an ensure.
+	// RecordSizeInSpec records on a volume the size, in bytes, that the spec asked for. The step is harmless, and runs
+	// alongside others (as an ensure).
 	RecordSizeInSpec struct {
 		Volume string
 		Size   int64
 	}
-	// RecordCopies records on a volume the files that defragmentations have left on it; an ensure.
+	// RecordCopies records on a volume the files that defragmentations have left on it. The step is harmless, and runs
+	// alongside others (as an ensure).
 	RecordCopies struct {
 		Volume string
-		Copies state.Copies
+		Copies state.DefragmentationLeftovers
 	}
 	// Defragment rewrites a member's database without its unused space, in the background. The member does not respond to
 	// clients during that time, but keeps participating in raft.
@@ -48,7 +51,8 @@ type (
 		Member    string
 		PodUID    types.UID
 		Container string
-		// TooLarge keeps etcd's own check off for the Pod's later containers.
+		// TooLarge means that the database is too large to hash, which keeps etcd's initial corruption check off for the
+		// Pod's later containers.
 		TooLarge bool
 	}
 	// RaiseCorrupt raises etcd's CORRUPT alarm. Member is 0 if no majority shows whose data is wrong.
@@ -89,16 +93,16 @@ func (s DisarmAlarm) String() string {
 	return fmt.Sprintf("disarm the alarm %s of member %x", s.Type, s.Member)
 }
 
-func (ResizeVolumes) needsLiveConfirmation() bool    { return false }
-func (RecordSizeInSpec) needsLiveConfirmation() bool { return false }
-func (RecordCopies) needsLiveConfirmation() bool     { return false }
-func (Defragment) needsLiveConfirmation() bool       { return true }
-func (Compact) needsLiveConfirmation() bool          { return true }
-func (RecordCompared) needsLiveConfirmation() bool   { return false }
-func (RaiseCorrupt) needsLiveConfirmation() bool     { return true }
-func (DisarmAlarm) needsLiveConfirmation() bool      { return true }
+func (ResizeVolumes) needsRecheckWithoutCache() bool    { return false }
+func (RecordSizeInSpec) needsRecheckWithoutCache() bool { return false }
+func (RecordCopies) needsRecheckWithoutCache() bool     { return false }
+func (Defragment) needsRecheckWithoutCache() bool       { return true }
+func (Compact) needsRecheckWithoutCache() bool          { return true }
+func (RecordCompared) needsRecheckWithoutCache() bool   { return false }
+func (RaiseCorrupt) needsRecheckWithoutCache() bool     { return true }
+func (DisarmAlarm) needsRecheckWithoutCache() bool      { return true }
 
-// Ensures and steps of the recovery from a lost quorum.
+// The steps of a restore, and of the recovery from a lost quorum.
 type (
 	// InspectVolume starts a Pod that reads a member's volume without modifying it.
 	InspectVolume struct {
@@ -106,10 +110,11 @@ type (
 		VolumeUID types.UID
 		// Node is the node that the Pod must run on; empty leaves it to the scheduler.
 		Node string
-		// Confirms is the token of the new cluster if no Pod of the lost cluster remains; empty otherwise.
+		// Confirms marks the final inspection of a recovery. It is the new cluster's token if no Pod of the lost cluster
+		// remains; empty otherwise.
 		Confirms string
-		// Revisions are the last revisions of the other sources. The Pod hashes the data at each, so that they can be
-		// compared.
+		// Revisions are the last revisions of the other volumes and archives. The Pod hashes the data at each, so that they
+		// can be compared.
 		Revisions []int64
 	}
 	// InspectArchive starts a Pod that rebuilds the cluster's newest state from an archive, and keeps nothing.
@@ -117,8 +122,8 @@ type (
 		Archive   state.ArchiveSource
 		Revisions []int64
 	}
-	// HoldVolume starts a Pod that keeps a new volume attached to the node; an ensure. With Lock, the Pod also keeps etcd
-	// from opening the database.
+	// HoldVolume starts a Pod that keeps a new volume attached to the node. The step is harmless, and runs alongside
+	// others (as an ensure). With Lock, the Pod also keeps etcd from opening the database.
 	HoldVolume struct {
 		Volume, Node string
 		Lock         bool
@@ -139,7 +144,8 @@ type (
 		Size      int
 		Version   string
 	}
-	// Salvage creates the volume of the new cluster, and the Pod that copies the chosen survivor's data to it.
+	// Salvage creates the volume of the new cluster, and the Pod that copies the data of the chosen volume, backup or
+	// running etcd to it.
 	Salvage struct {
 		ReseedID string
 		Volume   string
@@ -152,15 +158,16 @@ type (
 	}
 	// ChooseRestoreVersion records the etcd release that suits the backup of the restore that is underway.
 	ChooseRestoreVersion struct{ Version string }
-	// RecordSalvaged records on the new cluster's volume that it holds the data and must never be started empty. It is
-	// confirmed live, because a cache may show the report of an old Pod next to a recreated PVC.
+	// RecordSalvaged records on the new cluster's volume that it holds the data and must never be started empty. The step
+	// is rechecked without the cache, because a cache may show the report of an old Pod next to a recreated PVC.
 	RecordSalvaged struct {
 		Volume, Authentication string
 		ClusterID              uint64
 		// Node is where the first member should start; empty if that does not matter.
 		Node string
 	}
-	// SwitchCluster replaces the lost cluster with the new one by switching the latch.
+	// SwitchCluster replaces the lost cluster with the new one by writing the new cluster's identity to the latch
+	// ConfigMap.
 	SwitchCluster struct {
 		ReseedID string
 		Empty    bool
@@ -179,7 +186,7 @@ type (
 func (s InspectVolume) String() string { return "inspect PVC " + s.Volume }
 func (s DeleteHelper) String() string  { return "delete Pod " + s.Name }
 func (s BeginRecovery) String() string {
-	return (&state.Reseed{Restore: s.Restore}).Words().Begin
+	return (&state.Reseed{Restore: s.Restore}).MessageParts().Begin
 }
 func (s Salvage) String() string {
 	if s.MayStartEmpty {
@@ -204,21 +211,21 @@ func (s GiveUpRestore) String() string {
 }
 func (s FinishRecovery) String() string { return "record that the cluster has started" }
 
-func (InspectVolume) needsLiveConfirmation() bool     { return false }
-func (DeleteHelper) needsLiveConfirmation() bool      { return false }
-func (BeginRecovery) needsLiveConfirmation() bool     { return true }
-func (Salvage) needsLiveConfirmation() bool           { return true }
-func (RecordSalvaged) needsLiveConfirmation() bool    { return true }
-func (SwitchCluster) needsLiveConfirmation() bool     { return true }
-func (KeepFormerVolumes) needsLiveConfirmation() bool { return false }
-func (GiveUpRestore) needsLiveConfirmation() bool     { return true }
-func (FinishRecovery) needsLiveConfirmation() bool    { return false }
+func (InspectVolume) needsRecheckWithoutCache() bool     { return false }
+func (DeleteHelper) needsRecheckWithoutCache() bool      { return false }
+func (BeginRecovery) needsRecheckWithoutCache() bool     { return true }
+func (Salvage) needsRecheckWithoutCache() bool           { return true }
+func (RecordSalvaged) needsRecheckWithoutCache() bool    { return true }
+func (SwitchCluster) needsRecheckWithoutCache() bool     { return true }
+func (KeepFormerVolumes) needsRecheckWithoutCache() bool { return false }
+func (GiveUpRestore) needsRecheckWithoutCache() bool     { return true }
+func (FinishRecovery) needsRecheckWithoutCache() bool    { return false }
 
-func (s HoldVolume) String() string            { return "keep " + s.Volume + " attached to node " + s.Node }
-func (HoldVolume) needsLiveConfirmation() bool { return false }
+func (s HoldVolume) String() string               { return "keep " + s.Volume + " attached to node " + s.Node }
+func (HoldVolume) needsRecheckWithoutCache() bool { return false }
 
-func (s InspectArchive) String() string            { return "inspect the archive " + s.Archive.Name }
-func (InspectArchive) needsLiveConfirmation() bool { return false }
+func (s InspectArchive) String() string               { return "inspect the archive " + s.Archive.Name }
+func (InspectArchive) needsRecheckWithoutCache() bool { return false }
 
-func (s ChooseRestoreVersion) String() string            { return "select etcd " + s.Version }
-func (ChooseRestoreVersion) needsLiveConfirmation() bool { return true }
+func (s ChooseRestoreVersion) String() string               { return "select etcd " + s.Version }
+func (ChooseRestoreVersion) needsRecheckWithoutCache() bool { return true }

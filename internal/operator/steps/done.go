@@ -8,8 +8,9 @@ var irregular = map[string]string{
 	"make": "made", "rebuild": "rebuilt", "retry": "retried", "stop": "stopped", "take": "took", "transfer": "transferred",
 }
 
-// Done describes a step that has been executed, for an event. The description of every step begins with its only verb.
-func Done(s Step) string {
+// DescribeExecuted describes a step that has been executed, for an event. The description of every step begins with its
+// only verb.
+func DescribeExecuted(s Step) string {
 	switch s.(type) {
 	case Salvage, InspectVolume, InspectArchive, HoldVolume, SwitchCluster, BeginTakeOver, LiftFence, ResumeSource,
 		Defragment, Compact, PadLog, ResizeVolumes, ResizePod, PatchPod:

@@ -12,7 +12,7 @@ func TestDone(t *testing.T) {
 		"Began to defragment demo-1":                Defragment{Member: "demo-1"},
 		"Canceled the takeover":                     CancelTakeOver{},
 	} {
-		if got := Done(step); got != want {
+		if got := DescribeExecuted(step); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

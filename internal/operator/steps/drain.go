@@ -6,13 +6,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Ensures that decide which Pods get clients.
+// The steps that decide which Pods get clients. They are harmless, and run alongside other steps (as ensures).
 type (
-	// LabelForClients sets the label by which Services select while a member is avoided.
+	// LabelForClients sets the label by which Services select while clients are kept away from a member.
 	LabelForClients struct {
 		Member  string
 		PodUID  types.UID
-		Clients state.Clients
+		Clients state.ClientTrafficLabel
 	}
 	// Withdraw takes a Pod whose etcd is about to be stopped out of the Services for clients.
 	Withdraw struct {
@@ -23,8 +23,8 @@ type (
 		// ForRemoval means that the Pod's etcd keeps running and voting until the member is removed.
 		ForRemoval bool
 	}
-	// ReopenServices changes only the selectors of existing Services, so that every member gets clients again, except
-	// those in the slots of Avoid.
+	// ReopenServices changes only the selectors of existing Services, so that every member gets clients again, except the
+	// members whose numbers are in Avoid.
 	ReopenServices struct{ Avoid []int }
 	// Readmit records on a PVC that its member's defragmentation is over, so that the member gets clients again. The
 	// Backoff is stored without a target.
@@ -39,7 +39,7 @@ func (s Withdraw) String() string        { return "take " + s.Member + " out of 
 func (s Readmit) String() string         { return "record the end of a defragmentation on " + s.Volume }
 func (ReopenServices) String() string    { return "return members to the Services" }
 
-func (ReopenServices) needsLiveConfirmation() bool  { return false }
-func (LabelForClients) needsLiveConfirmation() bool { return false }
-func (Withdraw) needsLiveConfirmation() bool        { return false }
-func (Readmit) needsLiveConfirmation() bool         { return false }
+func (ReopenServices) needsRecheckWithoutCache() bool  { return false }
+func (LabelForClients) needsRecheckWithoutCache() bool { return false }
+func (Withdraw) needsRecheckWithoutCache() bool        { return false }
+func (Readmit) needsRecheckWithoutCache() bool         { return false }

@@ -10,23 +10,25 @@ import (
 
 type (
 	// ApplyServices reconciles the Services: always the peer Service, and with Clients also the client Service and one for
-	// each slot and alias. With Prune, the Services of other aliases are deleted, and those of other slots are closed.
+	// each member number (slot) and alias. With Prune, the Services of other aliases are deleted, and those of other
+	// member numbers are closed.
 	ApplyServices struct {
 		Clients bool
 		Slots   []int
 		Aliases []state.Alias
 		Prune   bool
-		// Avoid are the slots of the members that no Service for clients leads to.
+		// Avoid are the numbers of the members that no Service for clients leads to.
 		Avoid []int
-		// StandIn means that the member Service of slot 0 routes to every voter, so that its name keeps working while that
-		// member is relocated.
+		// StandIn means that the Service of member 0 routes to every voter, so that its name keeps working while that member
+		// is relocated.
 		StandIn bool
-		// Terminating are the slots whose own Services wait for their next Pod.
+		// Terminating are the numbers of the members whose own Services wait for the member's next Pod.
 		Terminating []int
 		// HTTPPorts are the separate HTTP ports that the spec asks for, or that any Pod still has.
 		HTTPPorts []int32
 	}
-	// ApplyPeerAddresses gives the peer names of these slots a stable address, and takes it from the others.
+	// ApplyPeerAddresses gives the peer DNS names of the members with these numbers a stable IP address, and removes the
+	// addresses of other members.
 	ApplyPeerAddresses struct {
 		Slots     []int
 		HTTPPorts []int32
@@ -46,8 +48,8 @@ type (
 	// ApplyMetadata applies spec.InheritedMetadata to PVCs, Secrets and ConfigMaps. Other steps apply it to the objects
 	// that they reconcile as a whole.
 	ApplyMetadata struct{}
-	// ApplyOwners makes the EtcdCluster the owner of its PVCs and latch (reclaimPolicy Delete), or removes the owner
-	// (Retain).
+	// ApplyOwners makes the EtcdCluster the owner of its PVCs and latch ConfigMap (reclaimPolicy Delete), or removes the
+	// owner (Retain).
 	ApplyOwners struct{ Owned bool }
 	// Adopt makes the EtcdCluster the owner of a member Pod that was orphaned when its predecessor was deleted.
 	Adopt struct {
@@ -95,24 +97,25 @@ func (s RecordPlacement) String() string       { return "record the placement of
 func (s RecordDrain) String() string           { return "record the state of the node of " + s.Volume }
 func (s MarkVoter) String() string             { return "label " + s.Member + " as a voter" }
 
-func (ApplyServices) needsLiveConfirmation() bool         { return false }
-func (ApplyPeerAddresses) needsLiveConfirmation() bool    { return false }
-func (ApplyEndpointSlices) needsLiveConfirmation() bool   { return false }
-func (ApplyDisruptionBudget) needsLiveConfirmation() bool { return false }
-func (ApplyNetworkPolicy) needsLiveConfirmation() bool    { return false }
-func (ApplyMetadata) needsLiveConfirmation() bool         { return false }
-func (ApplyOwners) needsLiveConfirmation() bool           { return false }
-func (Adopt) needsLiveConfirmation() bool                 { return false }
-func (Seal) needsLiveConfirmation() bool                  { return false }
-func (RecordPlacement) needsLiveConfirmation() bool       { return false }
-func (RecordDrain) needsLiveConfirmation() bool           { return false }
-func (MarkVoter) needsLiveConfirmation() bool             { return false }
+func (ApplyServices) needsRecheckWithoutCache() bool         { return false }
+func (ApplyPeerAddresses) needsRecheckWithoutCache() bool    { return false }
+func (ApplyEndpointSlices) needsRecheckWithoutCache() bool   { return false }
+func (ApplyDisruptionBudget) needsRecheckWithoutCache() bool { return false }
+func (ApplyNetworkPolicy) needsRecheckWithoutCache() bool    { return false }
+func (ApplyMetadata) needsRecheckWithoutCache() bool         { return false }
+func (ApplyOwners) needsRecheckWithoutCache() bool           { return false }
+func (Adopt) needsRecheckWithoutCache() bool                 { return false }
+func (Seal) needsRecheckWithoutCache() bool                  { return false }
+func (RecordPlacement) needsRecheckWithoutCache() bool       { return false }
+func (RecordDrain) needsRecheckWithoutCache() bool           { return false }
+func (MarkVoter) needsRecheckWithoutCache() bool             { return false }
 
 type (
 	// RequestCertificates reconciles the cert-manager Certificates.
 	RequestCertificates struct{}
 	// SetAuthority changes the Secret that records the CAs for peer or client traffic. SwitchCA and FinishRotation are
-	// steps of their own; the other changes are ensures, of which only SupplantCA takes anything away.
+	// steps of their own; the other changes run alongside other steps (as ensures), and of those only SupplantCA takes
+	// anything away.
 	SetAuthority struct {
 		Side   state.Side
 		Change CAChange
@@ -120,7 +123,7 @@ type (
 	}
 	// PublishTrust creates the ConfigMap with the CA bundle that members should trust.
 	PublishTrust struct{ Name string }
-	// PruneTrust deletes the trust ConfigMaps that no Pod mounts.
+	// PruneTrust deletes the CA bundle ConfigMaps that no Pod mounts.
 	PruneTrust struct{ Names []string }
 	// PublishCertificate writes the trusted CAs to a certificate's Secret. With Renew, it also writes a new certificate.
 	PublishCertificate struct {
@@ -136,15 +139,17 @@ type (
 	}
 )
 
-// CAChange is what is done to a side's CAs.
+// CAChange is a change to the CAs for peer or client traffic.
 type CAChange string
 
 const (
 	// CreateCA creates the first CA.
 	CreateCA CAChange = "create"
-	// RestoreCA recreates a lost record from what the members trust, and adds a next CA to replace the lost key.
+	// RestoreCA recreates the lost Secret of the CAs from what the members trust, and adds a next CA to replace the lost
+	// key.
 	RestoreCA CAChange = "restore"
-	// SupplantCA is like RestoreCA, for a record that is intact but that no member trusts.
+	// SupplantCA recreates the Secret of the CAs from what the members trust, when the Secret is intact but no member
+	// trusts its CA.
 	SupplantCA CAChange = "rebuild"
 	// RenewCA replaces the certificates of an external signer with ones that have the same keys.
 	RenewCA CAChange = "renew"
@@ -170,11 +175,11 @@ func (s PublishCertificate) String() string {
 }
 func (s RefreshCertificates) String() string { return "refresh the certificates of " + s.Member }
 
-func (RequestCertificates) needsLiveConfirmation() bool { return false }
-func (s SetAuthority) needsLiveConfirmation() bool {
+func (RequestCertificates) needsRecheckWithoutCache() bool { return false }
+func (s SetAuthority) needsRecheckWithoutCache() bool {
 	return s.Change == SwitchCA || s.Change == FinishRotation || s.Change == ReplaceCA || s.Change == SupplantCA
 }
-func (PublishTrust) needsLiveConfirmation() bool        { return false }
-func (PruneTrust) needsLiveConfirmation() bool          { return false }
-func (PublishCertificate) needsLiveConfirmation() bool  { return false }
-func (RefreshCertificates) needsLiveConfirmation() bool { return false }
+func (PublishTrust) needsRecheckWithoutCache() bool        { return false }
+func (PruneTrust) needsRecheckWithoutCache() bool          { return false }
+func (PublishCertificate) needsRecheckWithoutCache() bool  { return false }
+func (RefreshCertificates) needsRecheckWithoutCache() bool { return false }

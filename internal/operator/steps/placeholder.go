@@ -6,7 +6,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// CreatePlaceholder creates the Pod that asks for a node; an ensure.
+// CreatePlaceholder creates the Pod that asks for a node. The step is harmless, and runs alongside others (as an
+// ensure).
 type CreatePlaceholder struct {
 	Request state.PlaceholderRequest
 	// Replaces is the member's current placeholder, which is deleted first; empty if there is none.
@@ -15,4 +16,4 @@ type CreatePlaceholder struct {
 
 func (s CreatePlaceholder) String() string { return "create the placeholder of " + s.Request.Member }
 
-func (CreatePlaceholder) needsLiveConfirmation() bool { return false }
+func (CreatePlaceholder) needsRecheckWithoutCache() bool { return false }

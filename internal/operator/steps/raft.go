@@ -2,7 +2,8 @@ package steps
 
 import "github.com/quorate/quorate/internal/cluster/state"
 
-// Ensures that keep the members' raft state and data in agreement.
+// The steps that keep the members' raft state and data in agreement. They are harmless, and run alongside other steps
+// (as ensures).
 type (
 	// HashData starts hashing the members' data in the background. A later observation has the result.
 	HashData struct{ Task state.HashTask }
@@ -10,9 +11,9 @@ type (
 	AddRaftEntry struct{ Through uint64 }
 	// PadLog adds entries that change no key and no revision, so that the members save raft snapshots.
 	PadLog struct{ Entries uint64 }
-	// RecordRaftSnapshot records in the latch which snapshot the members must save, or have saved.
+	// RecordRaftSnapshot records in the latch ConfigMap which snapshot the members must save, or have saved.
 	RecordRaftSnapshot struct{ Record state.RaftSnapshot }
-	// RecordStaleVoters records in the latch which members have forgotten a membership change.
+	// RecordStaleVoters records in the latch ConfigMap which members have forgotten a membership change.
 	RecordStaleVoters struct{ Members []uint64 }
 )
 
@@ -22,8 +23,8 @@ func (PadLog) String() string             { return "make the members save raft s
 func (RecordRaftSnapshot) String() string { return "record the state of the raft snapshots" }
 func (RecordStaleVoters) String() string  { return "record the members with stale raft voters" }
 
-func (HashData) needsLiveConfirmation() bool           { return false }
-func (AddRaftEntry) needsLiveConfirmation() bool       { return false }
-func (PadLog) needsLiveConfirmation() bool             { return false }
-func (RecordRaftSnapshot) needsLiveConfirmation() bool { return false }
-func (RecordStaleVoters) needsLiveConfirmation() bool  { return false }
+func (HashData) needsRecheckWithoutCache() bool           { return false }
+func (AddRaftEntry) needsRecheckWithoutCache() bool       { return false }
+func (PadLog) needsRecheckWithoutCache() bool             { return false }
+func (RecordRaftSnapshot) needsRecheckWithoutCache() bool { return false }
+func (RecordStaleVoters) needsRecheckWithoutCache() bool  { return false }

@@ -17,16 +17,17 @@ import (
 type Step interface {
 	// String describes the step as part of a sentence, for logs and events.
 	String() string
-	needsLiveConfirmation() bool
+	needsRecheckWithoutCache() bool
 }
 
-// NeedsLiveConfirmation reports whether the cluster is observed again, bypassing the cache, and planned again just
+// NeedsRecheckWithoutCache reports whether the cluster is observed again, bypassing the cache, and planned again just
 // before the step runs. The step runs only if exactly the same step results. Every irreversible step needs this, as
 // does any step that would be harmful with a stale view.
-func NeedsLiveConfirmation(s Step) bool { return s.needsLiveConfirmation() }
+func NeedsRecheckWithoutCache(s Step) bool { return s.needsRecheckWithoutCache() }
 
 type (
-	// CreateLatch starts a bootstrap: after it, and never again, members may start with state "new".
+	// CreateLatch starts a bootstrap: it creates the latch ConfigMap, after which members may start with
+	// --initial-cluster-state=new, for this one time.
 	CreateLatch struct {
 		Size    int
 		Version string
@@ -37,16 +38,17 @@ type (
 		Size       int
 		Version    string
 	}
-	// RestoreLatch recreates a lost latch from what the volumes or Pods record.
+	// RestoreLatch recreates a lost latch ConfigMap from what the volumes or Pods record.
 	RestoreLatch struct{ Latch state.Latch }
-	// FormLatch records that a quorum of sealed members was seen. The cluster is never bootstrapped again.
+	// FormLatch records that a quorum was seen, of members that can no longer start on an empty volume. The cluster is
+	// never bootstrapped again.
 	FormLatch struct{}
-	// TrimLaunched drops removed members from the latch's list of launched members.
+	// TrimLaunched drops removed members from the latch ConfigMap's list of the members whose volume or Pod was created.
 	TrimLaunched struct{ Removed []uint64 }
-	// RecordVersion keeps the latch's record of the chosen version up to date.
+	// RecordVersion keeps the latch ConfigMap's record of the chosen version up to date.
 	RecordVersion struct{ Version string }
-	// SwitchVersion records a different minor version in the latch before the cluster has formed. Invariant: the previous
-	// minor version has never run on any member's data.
+	// SwitchVersion records a different minor version in the latch ConfigMap before the cluster has formed. Invariant: the
+	// previous minor version has never run on any member's data.
 	SwitchVersion struct{ Version string }
 )
 
@@ -64,13 +66,13 @@ func (s SwitchVersion) String() string {
 	return "record the version " + s.Version + ", which is a different minor version"
 }
 
-func (CreateLatch) needsLiveConfirmation() bool      { return true }
-func (RestartBootstrap) needsLiveConfirmation() bool { return true }
-func (RestoreLatch) needsLiveConfirmation() bool     { return true }
-func (FormLatch) needsLiveConfirmation() bool        { return false }
-func (TrimLaunched) needsLiveConfirmation() bool     { return false }
-func (RecordVersion) needsLiveConfirmation() bool    { return false }
-func (SwitchVersion) needsLiveConfirmation() bool    { return true }
+func (CreateLatch) needsRecheckWithoutCache() bool      { return true }
+func (RestartBootstrap) needsRecheckWithoutCache() bool { return true }
+func (RestoreLatch) needsRecheckWithoutCache() bool     { return true }
+func (FormLatch) needsRecheckWithoutCache() bool        { return false }
+func (TrimLaunched) needsRecheckWithoutCache() bool     { return false }
+func (RecordVersion) needsRecheckWithoutCache() bool    { return false }
+func (SwitchVersion) needsRecheckWithoutCache() bool    { return true }
 
 type (
 	// StartMembers creates the volumes and Pods of members that are not running.
@@ -110,8 +112,8 @@ type Launch struct {
 	// Volume is the PVC's name, empty with ephemeral storage. VolumeUID is its UID, empty if it does not exist.
 	Volume    string
 	VolumeUID types.UID
-	// First means that this member ID never had a volume (or, when ephemeral, a Pod): the latch must record it before one
-	// is created.
+	// First means that this member ID never had a volume (or, when ephemeral, a Pod): the latch ConfigMap must record it
+	// before one is created.
 	First bool
 	// Unused means that the member has a volume on which no etcd ever ran.
 	Unused bool
@@ -127,12 +129,12 @@ func (s StartMembers) String() string {
 func (s UpdateStart) String() string { return "give " + s.Member + " the current member list" }
 func (s DeletePod) String() string   { return "delete Pod " + s.Name }
 
-func (StartMembers) needsLiveConfirmation() bool { return false }
-func (UpdateStart) needsLiveConfirmation() bool  { return false }
-func (DeletePod) needsLiveConfirmation() bool    { return true }
+func (StartMembers) needsRecheckWithoutCache() bool { return false }
+func (UpdateStart) needsRecheckWithoutCache() bool  { return false }
+func (DeletePod) needsRecheckWithoutCache() bool    { return true }
 
 type (
-	// AddLearner adds a member for the slot to etcd's list.
+	// AddLearner adds a learner with this name and peer URL to etcd's member list.
 	AddLearner struct {
 		Slot    int
 		Name    string
@@ -160,14 +162,15 @@ type (
 		// Diverged means that the volume may also hold acknowledged writes that the other members lack.
 		Diverged bool
 	}
-	// Resume reverts Retire: the member is still listed, and no longer needs to be removed.
+	// Resume clears the mark that a member is about to be removed (see Retire): the member is still listed, and no longer
+	// needs to be removed.
 	Resume struct {
 		Name   string
 		Volume string
 		PodUID types.UID
 	}
-	// RemoveMember permanently removes a member from etcd, then retires its volume and deletes its Pod. If the operator
-	// stops partway through, scale.FinishRemoval does the rest.
+	// RemoveMember permanently removes a member from etcd, then marks its PVC as never to be started again, and deletes
+	// its Pod. If the operator stops partway through, scale.FinishRemoval does the rest.
 	RemoveMember struct {
 		Name string
 		ID   uint64
@@ -181,7 +184,7 @@ type (
 		// Diverged means that the volumes may hold acknowledged writes that the cluster lacks, and so are never deleted.
 		Diverged bool
 	}
-	// DeleteVolume deletes a retired volume.
+	// DeleteVolume deletes the PVC of a removed member.
 	DeleteVolume struct {
 		Name string
 		UID  types.UID
@@ -201,16 +204,17 @@ func (s RecordRetired) String() string {
 }
 func (s DeleteVolume) String() string { return "delete the retired PVC " + s.Name }
 
-func (AddLearner) needsLiveConfirmation() bool    { return false }
-func (Promote) needsLiveConfirmation() bool       { return false }
-func (MoveLeader) needsLiveConfirmation() bool    { return false }
-func (Retire) needsLiveConfirmation() bool        { return false }
-func (Resume) needsLiveConfirmation() bool        { return false }
-func (RemoveMember) needsLiveConfirmation() bool  { return true }
-func (RecordRetired) needsLiveConfirmation() bool { return true }
-func (DeleteVolume) needsLiveConfirmation() bool  { return true }
+func (AddLearner) needsRecheckWithoutCache() bool    { return false }
+func (Promote) needsRecheckWithoutCache() bool       { return false }
+func (MoveLeader) needsRecheckWithoutCache() bool    { return false }
+func (Retire) needsRecheckWithoutCache() bool        { return false }
+func (Resume) needsRecheckWithoutCache() bool        { return false }
+func (RemoveMember) needsRecheckWithoutCache() bool  { return true }
+func (RecordRetired) needsRecheckWithoutCache() bool { return true }
+func (DeleteVolume) needsRecheckWithoutCache() bool  { return true }
 
-// Changes of running Pods in place. ApplyPodMetadata, RecordVolumeVersion and RecordSnapshots are ensures.
+// Changes of running Pods in place. ApplyPodMetadata, RecordVolumeVersion and RecordSnapshots are harmless, and run
+// alongside other steps (as ensures).
 type (
 	// ApplyPodMetadata brings the user's labels and annotations of the Pod up to date.
 	ApplyPodMetadata struct {
@@ -223,7 +227,7 @@ type (
 		Member string
 		Volume string
 		PodUID types.UID
-		// ScaledDown means that a scale-down frees that slot, not a relocation.
+		// ScaledDown means that the lower number becomes free through a scale-down, not through a relocation.
 		ScaledDown bool
 	}
 	// RecordVolumeVersion records on a volume which version will run on it.
@@ -261,11 +265,11 @@ func (s PatchPod) String() string {
 }
 func (s ResizePod) String() string { return "resize CPU and memory of " + s.Member + " in place" }
 
-func (RecordSurge) needsLiveConfirmation() bool         { return false }
-func (ApplyPodMetadata) needsLiveConfirmation() bool    { return false }
-func (RecordVolumeVersion) needsLiveConfirmation() bool { return false }
-func (PatchPod) needsLiveConfirmation() bool            { return true }
-func (ResizePod) needsLiveConfirmation() bool           { return false }
+func (RecordSurge) needsRecheckWithoutCache() bool         { return false }
+func (ApplyPodMetadata) needsRecheckWithoutCache() bool    { return false }
+func (RecordVolumeVersion) needsRecheckWithoutCache() bool { return false }
+func (PatchPod) needsRecheckWithoutCache() bool            { return true }
+func (ResizePod) needsRecheckWithoutCache() bool           { return false }
 
 type (
 	// EnableDowngrade makes etcd lower its cluster version to the target minor version, such as "3.6", and convert its
@@ -276,8 +280,8 @@ type (
 	}
 	// CancelDowngrade cancels etcd's downgrade.
 	CancelDowngrade struct{ Target string }
-	// RecordSnapshots records in the latch that these members saved a snapshot at the current minor version. Without
-	// members it clears the record, before a member is downgraded.
+	// RecordSnapshots records in the latch ConfigMap that these members saved a snapshot at the current minor version.
+	// Without members it clears the record, before a member is downgraded.
 	RecordSnapshots struct{ Members []uint64 }
 )
 
@@ -290,6 +294,6 @@ func (s RecordSnapshots) String() string {
 	return "record that all members have saved a snapshot"
 }
 
-func (EnableDowngrade) needsLiveConfirmation() bool { return true }
-func (CancelDowngrade) needsLiveConfirmation() bool { return true }
-func (RecordSnapshots) needsLiveConfirmation() bool { return false }
+func (EnableDowngrade) needsRecheckWithoutCache() bool { return true }
+func (CancelDowngrade) needsRecheckWithoutCache() bool { return true }
+func (RecordSnapshots) needsRecheckWithoutCache() bool { return false }

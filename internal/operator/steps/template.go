@@ -2,7 +2,8 @@ package steps
 
 import "github.com/quorate/quorate/internal/cluster/state"
 
-// RecordTemplate records in the latch the last template that worked, and which members get the spec's template instead.
+// RecordTemplate records in the latch ConfigMap the last template that worked, and which members get the spec's
+// template instead.
 type RecordTemplate struct {
 	Template string
 	Canaries state.Canaries
@@ -10,4 +11,4 @@ type RecordTemplate struct {
 
 func (RecordTemplate) String() string { return "record the proven template in the bootstrap ConfigMap" }
 
-func (RecordTemplate) needsLiveConfirmation() bool { return false }
+func (RecordTemplate) needsRecheckWithoutCache() bool { return false }

@@ -14,5 +14,5 @@ type (
 func (s UpdatePeerURL) String() string { return "change the peer URL of " + s.Name + " to https" }
 func (s RecordPeerURL) String() string { return "record the peer URL on " + s.Volume }
 
-func (UpdatePeerURL) needsLiveConfirmation() bool { return true }
-func (RecordPeerURL) needsLiveConfirmation() bool { return false }
+func (UpdatePeerURL) needsRecheckWithoutCache() bool { return true }
+func (RecordPeerURL) needsRecheckWithoutCache() bool { return false }

@@ -77,7 +77,7 @@ func TooOld(pod *corev1.Pod, capability string) error {
 // containerd ends such a container with StartError, and CRI-O does not create it.
 func CheckProgram(pod *corev1.Pod) error {
 	var why string
-	switch s := podresult.State(pod); {
+	switch s := podresult.MainContainerState(pod); {
 	case s.Terminated != nil && s.Terminated.Reason == "StartError":
 		why = s.Terminated.Message
 	case s.Waiting != nil && strings.Contains(s.Waiting.Message, "executable file"):

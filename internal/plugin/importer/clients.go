@@ -92,7 +92,7 @@ func (t *translation) probes() {
 		t.cluster.Spec.Adopt.MaxPause = &metav1.Duration{Duration: max(most, leastMaxPause)}
 		t.comment("spec.adopt.maxPause", "The source's liveness probe fails during the pause, and the takeover must end "+
 			"before it restarts the members. If you need more time, relax the probe first.")
-		if needed := state.AmplePause(quickestCopy, t.StopMargin()); most < needed {
+		if needed := state.RecommendedMaxPause(quickestCopy, t.StopMargin()); most < needed {
 			t.warn("maxPause leaves too little time to copy and stop the source. Increase it to at least %s. %s", needed,
 				t.ProbeWarning(needed))
 		}

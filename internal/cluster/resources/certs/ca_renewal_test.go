@@ -26,7 +26,7 @@ func TestTrustedIdentities_OnlyEquivalentUnexpiredCA(t *testing.T) {
 		"another subject":             {ca: pkitest.Renewed(t, old, func(c *x509.Certificate) { c.RawSubject, c.Subject.CommonName = nil, "other" })},
 		"new name constraints":        {ca: pkitest.Renewed(t, old, func(c *x509.Certificate) { c.PermittedDNSDomains = []string{"svc"} })},
 	} {
-		tls := state.TLS{Trusts: map[string]state.Trust{cm.Name: {Identities: TrustedIdentities("demo", cm, spectest.Now.Add(tc.after))}}}
+		tls := state.TLS{Trusts: map[string]state.CABundleConfigMap{cm.Name: {Identities: TrustedIdentities("demo", cm, spectest.Now.Add(tc.after))}}}
 		if got := tls.PodTrusts(state.Pod{Trust: cm.Name}, state.ClientSide, CAOf(pkitest.Bundle(t, tc.ca))); got != tc.want {
 			t.Errorf("%s: trusted is %t, want %t", name, got, tc.want)
 		}

@@ -57,12 +57,12 @@ func ReadTrust(cluster string, cm *corev1.ConfigMap) (peer, client pki.Bundle, e
 }
 
 // ParseTrust describes a ConfigMap created by Trust.
-func ParseTrust(cluster string, cm *corev1.ConfigMap) (state.Trust, error) {
+func ParseTrust(cluster string, cm *corev1.ConfigMap) (state.CABundleConfigMap, error) {
 	peer, client, err := ReadTrust(cluster, cm)
 	if err != nil {
-		return state.Trust{}, err
+		return state.CABundleConfigMap{}, err
 	}
-	return state.Trust{
+	return state.CABundleConfigMap{
 		Peer: fingerprints(peer), Client: fingerprints(client), ResourceVersion: cm.ResourceVersion,
 		Created: cm.CreationTimestamp.Time,
 	}, nil

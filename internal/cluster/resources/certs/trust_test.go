@@ -24,7 +24,7 @@ func TestTrustRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := state.Trust{
+	want := state.CABundleConfigMap{
 		Peer:   fingerprints(pkitest.Bundle(t, old, peer)),
 		Client: fingerprints(pkitest.Bundle(t, client)), ResourceVersion: "12",
 	}
@@ -98,7 +98,7 @@ func TestParseTrust_Damaged(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("got error %v, want one with %q", err, tc.want)
 			}
-			if diff := cmp.Diff(state.Trust{}, got); diff != "" {
+			if diff := cmp.Diff(state.CABundleConfigMap{}, got); diff != "" {
 				t.Errorf("something came with the error:\n%s", diff)
 			}
 		})

@@ -50,7 +50,7 @@ func parseHelper(pod *corev1.Pod, report any) (h state.HelperPod, succeeded bool
 
 // describeWait says why a helper Pod without a result has not started, if its containers show that.
 func describeWait(h *state.HelperPod, pod *corev1.Pod) {
-	for i, status := range podresult.Statuses(pod) {
+	for i, status := range podresult.DecisiveContainerStatuses(pod) {
 		switch w := status.State.Waiting; {
 		case w == nil, w.Reason == "":
 		case !podresult.AwaitsCreation(status):

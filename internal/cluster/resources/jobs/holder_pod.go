@@ -45,8 +45,8 @@ func HolderPod(c *state.Cluster, volume, node string, lock bool) *corev1.Pod {
 }
 
 // ParseHolder decodes a HolderPod.
-func ParseHolder(pod *corev1.Pod) state.Holder {
-	h := state.Holder{Pod: pod.Name, UID: pod.UID, Node: pod.Spec.NodeName}
+func ParseHolder(pod *corev1.Pod) state.VolumeHolderPod {
+	h := state.VolumeHolderPod{Pod: pod.Name, UID: pod.UID, Node: pod.Spec.NodeName}
 	for _, v := range pod.Spec.Volumes {
 		if v.Name == member.DataVolume && v.PersistentVolumeClaim != nil {
 			h.Volume = v.PersistentVolumeClaim.ClaimName

@@ -33,7 +33,7 @@ func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) 
 	pod.Spec.Volumes = []corev1.Volume{pvcVolume(sourceVolume, volume), emptyDir(toolsVolume), emptyDir(workVolume)}
 	pod.Spec.InitContainers = []corev1.Container{helper(c.Object, "install", c.OperatorImage,
 		[]string{OperatorProgram, "install", program}, corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath})}
-	inspect := helper(c.Object, helperContainer, member.Image(c, c.SalvageVersion(c.VolumeByUID(uid))),
+	inspect := helper(c.Object, helperContainer, member.Image(c, c.EtcdVersionToReadVolume(c.VolumeByUID(uid))),
 		[]string{program, "inspect-data", "--data-dir=" + sourcePath + "/data", "--work=" + workPath},
 		corev1.VolumeMount{Name: sourceVolume, MountPath: sourcePath, ReadOnly: true},
 		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath, ReadOnly: true},

@@ -137,7 +137,7 @@ func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
 	}
 	if failed != nil {
 		failure := podresult.ParseFailure(failed.Message)
-		s.Failure = state.StripVarying(strings.Join(strings.Fields(failure.Message), " "))
+		s.Failure = state.StripVaryingErrorParts(strings.Join(strings.Fields(failure.Message), " "))
 		if to := failure.Fallback; to != nil {
 			s.Fallback = &v1alpha1.RestoreTarget{Lineage: &to.Lineage, Revision: &to.Revision}
 		}

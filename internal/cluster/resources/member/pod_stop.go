@@ -37,8 +37,8 @@ func readDrain(pod *corev1.Pod, p *state.Pod) {
 	}
 	p.Voter = role == metadata.RoleVoter || p.Withdrawn
 	p.HasServiceLabel = pod.Labels[metadata.LabelMemberService] != ""
-	p.Clients = state.Clients(pod.Labels[metadata.LabelClients])
-	p.Defragmentations = state.BackoffIn(pod.Annotations, metadata.AnnotationDefragmentationRestart)
+	p.Clients = state.ClientTrafficLabel(pod.Labels[metadata.LabelClients])
+	p.Defragmentations = state.ParseBackoff(pod.Annotations, metadata.AnnotationDefragmentationRestart)
 	p.Drains = container != nil && container.Lifecycle != nil && container.Lifecycle.PreStop != nil
 }
 

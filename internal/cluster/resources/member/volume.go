@@ -118,8 +118,8 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		ZoneDown: r.Flag(metadata.AnnotationZoneDown),
 	}
 	readSize(pvc, &v)
-	v.SlowRestart = state.BackoffIn(pvc.Annotations, metadata.AnnotationSlowRestart)
-	v.DefragmentationRestart = state.BackoffIn(pvc.Annotations, metadata.AnnotationDefragmentationRestart)
+	v.SlowRestart = state.ParseBackoff(pvc.Annotations, metadata.AnnotationSlowRestart)
+	v.DefragmentationRestart = state.ParseBackoff(pvc.Annotations, metadata.AnnotationDefragmentationRestart)
 	v.Growth.At, v.Copies = r.Time(metadata.AnnotationGrownFull), copies(pvc)
 	if r.Values[metadata.AnnotationClusterID] != "" {
 		v.ClusterID = r.ID(metadata.AnnotationClusterID)

@@ -80,7 +80,7 @@ func readSize(pvc *corev1.PersistentVolumeClaim, v *state.Volume) {
 // text and codes: FailedPrecondition means that the volume is in use (CSI specification, ControllerExpandVolume), and
 // the other two errors mean that Amazon requires hours between two changes of a volume (aws-ebs-csi-driver,
 // pkg/cloud/cloud.go). Their messages are different each time.
-func readGrowth(cond corev1.PersistentVolumeClaimCondition, g *state.Growth) {
+func readGrowth(cond corev1.PersistentVolumeClaimCondition, g *state.VolumeExpansion) {
 	g.Waiting = ReasonAndMessage(string(cond.Type), cond.Message)
 	atProvider := cond.Type == corev1.PersistentVolumeClaimControllerResizeError
 	g.Failed = atProvider || cond.Type == corev1.PersistentVolumeClaimNodeResizeError
@@ -107,8 +107,8 @@ func DerivesQuota(c *v1alpha1.EtcdCluster) bool {
 }
 
 // RecordCopies records what defragmentations may have left on the volume.
-func RecordCopies(pvc *corev1.PersistentVolumeClaim, c state.Copies) {
-	if c == (state.Copies{}) {
+func RecordCopies(pvc *corev1.PersistentVolumeClaim, c state.DefragmentationLeftovers) {
+	if c == (state.DefragmentationLeftovers{}) {
 		delete(pvc.Annotations, metadata.AnnotationCopies)
 		return
 	}
@@ -116,7 +116,7 @@ func RecordCopies(pvc *corev1.PersistentVolumeClaim, c state.Copies) {
 }
 
 // copies reads the record; what cannot be read counts as none.
-func copies(pvc *corev1.PersistentVolumeClaim) (c state.Copies) {
+func copies(pvc *corev1.PersistentVolumeClaim) (c state.DefragmentationLeftovers) {
 	// the last one may be empty
 	_, _ = fmt.Sscan(pvc.Annotations[metadata.AnnotationCopies], &c.Left, &c.Begun, &c.Container)
 	return c

@@ -63,15 +63,15 @@ func TestExpansionOfAVolume(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		change func(*corev1.PersistentVolumeClaim)
-		want   state.Growth
+		want   state.VolumeExpansion
 		usable int64
 	}{
-		"none": {func(*corev1.PersistentVolumeClaim) {}, state.Growth{}, 8 << 30},
+		"none": {func(*corev1.PersistentVolumeClaim) {}, state.VolumeExpansion{}, 8 << 30},
 		"not done yet": {
-			func(p *corev1.PersistentVolumeClaim) { p.Status.Capacity = storage("4Gi") }, state.Growth{}, 4 << 30,
+			func(p *corev1.PersistentVolumeClaim) { p.Status.Capacity = storage("4Gi") }, state.VolumeExpansion{}, 4 << 30,
 		},
 		"a volume that is larger than was asked for": {
-			func(p *corev1.PersistentVolumeClaim) { p.Status.Capacity = storage("100Gi") }, state.Growth{}, 8 << 30,
+			func(p *corev1.PersistentVolumeClaim) { p.Status.Capacity = storage("100Gi") }, state.VolumeExpansion{}, 8 << 30,
 		},
 		"waits for its Pod": {
 			func(p *corev1.PersistentVolumeClaim) {
@@ -79,7 +79,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					condition(corev1.PersistentVolumeClaimFileSystemResizePending, "start a Pod"),
 				}
 			},
-			state.Growth{Waiting: "FileSystemResizePending: start a Pod"}, 8 << 30,
+			state.VolumeExpansion{Waiting: "FileSystemResizePending: start a Pod"}, 8 << 30,
 		},
 		"fails": {
 			func(p *corev1.PersistentVolumeClaim) {
@@ -88,7 +88,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					condition(corev1.PersistentVolumeClaimResizing, ""),
 				}
 			},
-			state.Growth{Waiting: "ControllerResizeError: no room", Failed: true}, 8 << 30,
+			state.VolumeExpansion{Waiting: "ControllerResizeError: no room", Failed: true}, 8 << 30,
 		},
 		"fails because the volume is in use": {
 			func(p *corev1.PersistentVolumeClaim) {
@@ -96,7 +96,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					corev1.PersistentVolumeClaimControllerResizeError, "rpc error: code = FailedPrecondition desc = it is attached",
 				)}
 			},
-			state.Growth{
+			state.VolumeExpansion{
 				Waiting: "ControllerResizeError: rpc error: code = FailedPrecondition desc = it is attached", Failed: true, InUse: true,
 			}, 8 << 30,
 		},
@@ -107,7 +107,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 						"https response error StatusCode: 400, RequestID: f4a4, api error VolumeModificationRateExceeded: You've reached",
 				)}
 			},
-			state.Growth{
+			state.VolumeExpansion{
 				Waiting: "the storage provider requires several hours between modifications of a volume", Failed: true, TooSoon: true,
 			}, 8 << 30,
 		},
@@ -118,7 +118,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					`rpc error: code = Internal desc = volume "vol-1" in OPTIMIZING state, cannot currently modify`,
 				)}
 			},
-			state.Growth{
+			state.VolumeExpansion{
 				Waiting: "the storage provider requires several hours between modifications of a volume", Failed: true, TooSoon: true,
 			}, 8 << 30,
 		},
@@ -132,7 +132,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					corev1.ResourceStorage: corev1.PersistentVolumeClaimNodeResizePending,
 				}
 			},
-			state.Growth{Waiting: "FileSystemResizePending: start a Pod"}, 8 << 30,
+			state.VolumeExpansion{Waiting: "FileSystemResizePending: start a Pod"}, 8 << 30,
 		},
 		"is impossible": {
 			func(p *corev1.PersistentVolumeClaim) {
@@ -140,7 +140,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					corev1.ResourceStorage: corev1.PersistentVolumeClaimControllerResizeInfeasible,
 				}
 			},
-			state.Growth{Waiting: "ControllerResizeInfeasible", Failed: true, Infeasible: true}, 8 << 30,
+			state.VolumeExpansion{Waiting: "ControllerResizeInfeasible", Failed: true, Infeasible: true}, 8 << 30,
 		},
 		"is in progress": {
 			func(p *corev1.PersistentVolumeClaim) {
@@ -148,7 +148,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					corev1.ResourceStorage: corev1.PersistentVolumeClaimNodeResizeInProgress,
 				}
 			},
-			state.Growth{Waiting: "NodeResizeInProgress"}, 8 << 30,
+			state.VolumeExpansion{Waiting: "NodeResizeInProgress"}, 8 << 30,
 		},
 	} {
 		pvc := Volume(spectest.Cluster(), spectest.Bootstrapped(spectest.Cluster(), 0, "3.6.16"))

@@ -149,7 +149,7 @@ func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 		InitialCluster:  r.Text(latchInitialCluster),
 		ClusterID:       r.ID(latchClusterID),
 		Launched:        r.IDs(latchLaunched),
-		Learners:        state.BackoffIn(cm.Data, latchLearners),
+		Learners:        state.ParseBackoff(cm.Data, latchLearners),
 		Formed:          r.Flag(latchFormed),
 		Since:           r.Time(latchSince),
 		Origin:          cm.Data[latchOrigin],

@@ -48,7 +48,7 @@ func TestRecoveryRecord_OutvotedArchiveOfEarlierRelease(t *testing.T) {
 func TestRecoveryRecord_WithRival(t *testing.T) {
 	loss := records.WithSource(state.QuorumLoss{ClusterID: 7, Sources: []state.DataSource{{
 		Name: "archive/vault", State: v1alpha1.SourceDisputed, ClusterID: 7, Revision: 5, Lineage: "two",
-		Rival: state.Rival{Source: "archive/vault", Lineage: "one"},
+		Rival: state.ForkedHistory{Source: "archive/vault", Lineage: "one"},
 	}}}, "archive/vault")
 	c := spectest.Cluster()
 	record, err := records.ReseedRecord(c, state.Reseed{Loss: loss, From: "old-1", To: "new-2", Generation: 2, Size: 1, Version: "3.6.16"})
@@ -59,7 +59,7 @@ func TestRecoveryRecord_WithRival(t *testing.T) {
 	if r, err := records.ParseReseed(c.Name, record); err != nil || !reflect.DeepEqual(r.Loss, loss) {
 		t.Errorf("the record is read as %+v (%v), want %+v", r, err, loss)
 	}
-	loss.Sources[0].Rival = state.Rival{}
+	loss.Sources[0].Rival = state.ForkedHistory{}
 	if records.LossID(loss) != loss.ID {
 		t.Error("the ID depends on the rival")
 	}

@@ -56,7 +56,7 @@ func TestLossID_DependsOnEvidence(t *testing.T) {
 		func(l *state.QuorumLoss) { l.Survivors[0].VolumeUID = "other" },
 		func(l *state.QuorumLoss) { l.Survivors[0].MemberID++ },
 		func(l *state.QuorumLoss) { l.Missing[0].MemberID++ },
-		func(l *state.QuorumLoss) { l.Missing = append(l.Missing, state.Missing{MemberID: 7}) },
+		func(l *state.QuorumLoss) { l.Missing = append(l.Missing, state.MissingVoter{MemberID: 7}) },
 	} {
 		l := spectest.Recovery().Loss
 		change(&l)

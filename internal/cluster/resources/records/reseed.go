@@ -40,7 +40,7 @@ func ReseedRecordName(cluster, lossID string) string { return cluster + "-recove
 func LossID(l state.QuorumLoss) string {
 	evidence := metadata.FormatID(l.ClusterID)
 	for _, s := range l.Survivors {
-		if l.Rebound() {
+		if l.HasSurvivorOnOtherPV() {
 			// Restored members may still run and append, so the consent is to the newest log on these volumes.
 			evidence += fmt.Sprintf("\nvolume %x %s", s.MemberID, s.VolumeUID)
 			continue

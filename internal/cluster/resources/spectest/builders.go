@@ -123,7 +123,7 @@ func Recovery() state.Reseed {
 		ClusterID: 0xc, Chosen: 0xa,
 		Survivors: []state.Survivor{{Name: "demo-0", MemberID: 0xa, Volume: "demo-0-a", VolumeUID: "u", Version: "3.6.16",
 			LastTerm: 4, LastIndex: 120, Commit: 119}},
-		Missing: []state.Missing{{Name: "demo-1", MemberID: 0xb, Why: "its volume is gone"}},
+		Missing: []state.MissingVoter{{Name: "demo-1", MemberID: 0xb, Why: "its volume is gone"}},
 	}
 	loss.ID = records.LossID(loss)
 	return state.Reseed{

@@ -101,7 +101,7 @@ func (b *Builder) MakeEphemeral() *Builder {
 	for i := range b.c.Members {
 		m := &b.c.Members[i]
 		if m.Pod != nil {
-			m.Pod.Started = m.RecordedStarted()
+			m.Pod.Started = m.IsRecordedAsStarted()
 			m.Pod.Volume, m.Pod.Applied = "", member.Applied(b.c.Object, Version)
 			m.Pod.Args = b.Args(m.Slot, m.ID, Version)
 		}
@@ -113,7 +113,7 @@ func (b *Builder) MakeEphemeral() *Builder {
 // Build assesses the health of the members and returns the observation.
 func (b *Builder) Build() *state.Cluster {
 	slices.SortStableFunc(b.c.Members, func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
-	b.c.Assess()
+	b.c.AssessMemberHealth()
 	if l := b.c.Latch; b.c.Formed() && l.RaftSnapshot.Index == 0 { // unless a test says so, no raft snapshot is due
 		l.RaftSnapshot = b.c.SnapshotTask().Record
 		l.RaftSnapshot.Index, l.RaftSnapshot.FirstSaved = 0, l.RaftSnapshot.Voters != ""

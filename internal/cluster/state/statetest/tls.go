@@ -50,7 +50,8 @@ func (b *Builder) askForTLS(spec v1alpha1.TLSSpec) {
 	c := b.c
 	c.Object.Spec.TLS = &spec
 	c.TLS = &state.TLS{
-		Managed: true, Certificates: map[state.CertificateName]state.Certificate{}, Trusts: map[string]state.Trust{},
+		Managed: true, Certificates: map[state.CertificateName]state.Certificate{},
+		Trusts: map[string]state.CABundleConfigMap{},
 	}
 	for _, name := range state.CertificateNames() {
 		c.TLS.Certificates[name] = state.Certificate{
@@ -218,7 +219,7 @@ func (b *Builder) Bundle(names ...state.CertificateName) *Builder {
 // PublishTrust publishes the desired trust bundle.
 func (b *Builder) PublishTrust() *Builder {
 	t := b.c.TLS
-	t.Trusts[t.Trust] = state.Trust{Peer: Trusted(t.Peer), Client: Trusted(t.Client), ResourceVersion: "1"}
+	t.Trusts[t.Trust] = state.CABundleConfigMap{Peer: Trusted(t.Peer), Client: Trusted(t.Client), ResourceVersion: "1"}
 	return b
 }
 

@@ -42,7 +42,7 @@ func (d *Archive) planTrial(seen *backups.Archive, working, wanted backups.Setti
 	case backups.Rejects(err):
 		d.Refused = backups.OfRefusal(err, seen.Cluster.Name)
 	case err != nil: // it must not keep the status and the other objects from being updated
-		d.Refused = new(reasons.NotApplied.With(state.StripVarying(err.Error())))
+		d.Refused = new(reasons.NotApplied.With(state.StripVaryingErrorParts(err.Error())))
 	}
 	return false
 }

@@ -72,7 +72,7 @@ func (v archiveView) problems(ready, archiving, proven verdict, gaps []v1alpha1.
 		all = append(all, backups.Leading(p.Reason, "the next snapshot cannot be taken: ", *p))
 	}
 	for i := range all {
-		all[i].Message = state.StripVarying(all[i].Message)
+		all[i].Message = state.StripVaryingErrorParts(all[i].Message)
 	}
 	return slices.Concat(all, v.rivalry(), v.refusals.Overridden)
 }

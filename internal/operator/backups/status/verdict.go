@@ -30,7 +30,7 @@ func starting(message string) verdict {
 
 func (v verdict) condition(kind string, generation int64) metav1.Condition {
 	return metav1.Condition{
-		Type: kind, Status: v.status, Reason: v.Reason, Message: state.StripVarying(v.Message),
+		Type: kind, Status: v.status, Reason: v.Reason, Message: state.StripVaryingErrorParts(v.Message),
 		ObservedGeneration: generation,
 	}
 }

@@ -73,7 +73,7 @@ type PDBNeeds struct {
 // New begins a pass over the rules. It leaves the observation unchanged.
 func New(c *state.Cluster) *Planner {
 	considered := *c
-	considered.Differences = map[state.Comparison]state.Difference{}
+	considered.Differences = map[state.PodDifferenceKey]state.Difference{}
 	return &Planner{Cluster: &considered, StoredLatch: c.Latch}
 }
 

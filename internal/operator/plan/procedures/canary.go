@@ -21,7 +21,7 @@ func MayChangeOrMakeCanary(w *planner.Planner, m state.Member, activity string) 
 	}
 	if other := templates.OtherCanary(c, m); other != "" {
 		w.Report(reasons.Wait(activity, fmt.Sprintf("%s will be changed once %s has been healthy with the new template "+
-			"for %s (spec.minReadySeconds)", m.Name, other, c.MinReady())).Of(m.Name))
+			"for %s (spec.minReadySeconds)", m.Name, other, c.MinReadyDuration())).Of(m.Name))
 		return false
 	}
 	canaries := &c.Latch.Canaries

@@ -21,7 +21,7 @@ func ReadmitToServices(w *planner.Planner, patience time.Duration) bool {
 	for _, m := range w.Cluster.MembersWith(state.Member.AwaitsDefragmentation) {
 		until := "it is defragmented"
 		switch {
-		case traffic.ContainsMember(w.Cluster.Uncompared(), m):
+		case traffic.ContainsMember(w.Cluster.VotersAwaitingHashCheck(), m):
 			until = "its data is known to match theirs"
 			reportDataNotCompared(w, m)
 		case m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running:
@@ -58,7 +58,7 @@ func returnToServicesStep(m state.Member) steps.Readmit {
 	b := m.Defragmentations()
 	b.Target = ""
 	if m.Defragmentation.Err != "" {
-		b = b.Longest(traffic.FirstBackoff)
+		b = b.WithLongestWait(traffic.FirstBackoff)
 	}
 	return steps.Readmit{Volume: m.Volume.Name, Backoff: b}
 }
@@ -71,11 +71,11 @@ func VotersWithDataHash(c *state.Cluster) []state.Member {
 // MembersPassingHashCheck returns the members whose data agrees with the others', or is not compared at all.
 func MembersPassingHashCheck(c *state.Cluster) []state.Member {
 	switch hashed := VotersWithDataHash(c); {
-	case slices.ContainsFunc(c.Voters(), state.Member.TooLargeToCompare):
-		return c.Uncompared()
+	case slices.ContainsFunc(c.Voters(), state.Member.TooLargeToHash):
+		return c.VotersAwaitingHashCheck()
 	case len(hashed) < 2:
-		return slices.DeleteFunc(c.Uncompared(), func(m state.Member) bool { return !m.Pod.AfterCleanStop })
-	case c.CountAgreeingVoters() == len(hashed) && !state.RevisionsConflict(hashed):
+		return slices.DeleteFunc(c.VotersAwaitingHashCheck(), func(m state.Member) bool { return !m.Pod.AfterCleanStop })
+	case c.CountVotersWithSameHash() == len(hashed) && !state.RevisionsConflict(hashed):
 		return hashed
 	default:
 		return nil
@@ -84,7 +84,7 @@ func MembersPassingHashCheck(c *state.Cluster) []state.Member {
 
 // RecordHashCheckDone records on the Pods of these members that their data no longer awaits a comparison.
 func RecordHashCheckDone(w *planner.Planner, members []state.Member) {
-	large := slices.ContainsFunc(w.Cluster.Voters(), state.Member.TooLargeToCompare)
+	large := slices.ContainsFunc(w.Cluster.Voters(), state.Member.TooLargeToHash)
 	for _, m := range members {
 		if p := m.Pod; p != nil && p.AwaitsComparison && !p.Terminating {
 			w.Ensure(steps.RecordCompared{Member: m.Name, PodUID: p.UID, Container: p.ContainerID, TooLarge: large})

@@ -128,7 +128,7 @@ func markExtraVoterStep(c *state.Cluster, leaving state.Member) steps.Step {
 	relocated := leaving.Health == state.Healthy && drift.NeedOf(c, leaving).Treatment == drift.Relocated
 	for _, m := range voters {
 		hasStorage := m.Volume != nil || (m.Pod != nil && c.Ephemeral())
-		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || !hasStorage {
+		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.IsTemporaryExtraVoter() || !hasStorage {
 			continue
 		}
 		r := steps.RecordSurge{Member: m.Name, Volume: m.VolumeName(), ScaledDown: !relocated}

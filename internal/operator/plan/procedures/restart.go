@@ -136,14 +136,15 @@ func AwaitsClientReconnects(w *planner.Planner, m state.Member, kind quorum.Kind
 	if newest == nil || w.Forbids(planner.Membership) {
 		return false
 	}
-	until := servingSince(*newest).Add(c.MinReady())
+	until := servingSince(*newest).Add(c.MinReadyDuration())
 	if !until.After(c.Now) {
 		return false
 	}
 	w.WaitUntil(until)
-	w.PDB.ProtectAll = w.PDB.ProtectAll || c.MinReady() <= PDBLeadTime // a longer wait must not block drains
+	w.PDB.ProtectAll = w.PDB.ProtectAll || c.MinReadyDuration() <= PDBLeadTime // a longer wait must not block drains
 	w.Report(reasons.Wait(n.Activity, fmt.Sprintf("%s will be %s because %s", m.Name, stopVerbs[kind], n.Why)).Of(m.Name).
-		Then(fmt.Sprintf("First, clients get %s to reconnect to %s (spec.minReadySeconds)", c.MinReady(), newest.Name)))
+		Then(fmt.Sprintf("First, clients get %s to reconnect to %s (spec.minReadySeconds)",
+			c.MinReadyDuration(), newest.Name)))
 	return true
 }
 

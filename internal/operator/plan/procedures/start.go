@@ -32,7 +32,7 @@ func FixStoppedPod(w *planner.Planner, m state.Member, activity string) bool {
 		// Only the Pod still keeps the data: a PVC that is being deleted disappears with its last Pod.
 		return false
 	}
-	if m.Rebound() && !p.Finished {
+	if m.IsReboundToOtherPV() && !p.Finished {
 		return false // no other Pod would follow, and a backup tool may be restoring files through this one
 	}
 	why := whyPodCannotRun(w.Cluster, m)
@@ -66,11 +66,11 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 		return "it is not running, and the spec has changed"
 	case stopped && drift.StuckAfterImagePatch(c, m):
 		return "its new image does not start in place, and admission may treat a new Pod differently"
-	case c.TLS.HasOutdatedTrust(*p) && launch.WhyCannotStart(c, m) == "" && (!c.Formed() || stopped):
+	case c.TLS.HasOutdatedCABundle(*p) && launch.WhyCannotStart(c, m) == "" && (!c.Formed() || stopped):
 		return "it must load the new CA bundle"
 	case renewable && trust.AwaitsTLSRestart(m):
 		return "it is not running, and its peer URL was changed to https"
-	case renewable && c.TLS.TrustWasRecreated(*p) && p.LastExit != nil:
+	case renewable && c.TLS.CABundleWasRecreated(*p) && p.LastExit != nil:
 		return "it is not running, and its CA bundle was recreated"
 	default:
 		return ""
@@ -114,7 +114,7 @@ func reportPodRejectedByNode(w *planner.Planner, p state.Pod, activity string) {
 // seen serving, and without quorum it is unknown whether the others can do without it.
 func mayHoldData(c *state.Cluster, m state.Member) bool {
 	ran := m.Pod.Running || m.Pod.LastExit != nil || m.Pod.Restarts > 0
-	return m.Started || m.RecordedStarted() || (c.Formed() && !c.Etcd.Listed && ran)
+	return m.Started || m.IsRecordedAsStarted() || (c.Formed() && !c.Etcd.Listed && ran)
 }
 
 // patchStoppedPod gives the current image, CPU and memory to a Pod that is not running and holds its member's data. It

@@ -93,7 +93,7 @@ func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, image helperp
 		if err := helperpod.CheckProgram(pod); err != nil {
 			return false, err
 		}
-		if end := podresult.State(pod).Terminated; end != nil {
+		if end := podresult.MainContainerState(pod).Terminated; end != nil {
 			return end.ExitCode == 0, nil
 		}
 		if pod.Status.Phase == corev1.PodFailed {

@@ -54,7 +54,7 @@ func printRestoreCommand(ctx context.Context, p *cli.Plugin, a wantedArchive, ch
 func awaitsTarget(c *v1alpha1.EtcdCluster, archive string) bool {
 	refused := func(w v1alpha1.Wait) bool { return w.Reason == v1alpha1.ReasonRestoreRefused }
 	return len(c.Status.Endpoints) == 0 && c.Status.ClusterID != nil && slices.ContainsFunc(c.Status.Waits, refused) &&
-		state.SelectsByRevision(c.Spec.Restore) && ptr.Deref(c.Spec.Restore.From.ArchiveName, "") == archive
+		state.RestoreSelectsByRevision(c.Spec.Restore) && ptr.Deref(c.Spec.Restore.From.ArchiveName, "") == archive
 }
 
 // printManifest prints the user's EtcdCluster, in which only spec.restore is changed.

@@ -65,5 +65,5 @@ func isRetained(object client.Object) bool {
 
 func neverLaunched(cm *corev1.ConfigMap) bool {
 	latch, err := records.ParseLatch(cm)
-	return err == nil && latch.NeverLaunched()
+	return err == nil && latch.NeverLaunchedMembers()
 }

@@ -253,7 +253,7 @@ func (a *adopter) advanceTakeover(ctx context.Context, t v1alpha1.TakeOverStatus
 func mayStop(c *v1alpha1.EtcdCluster, now time.Time, margin time.Duration) bool {
 	t := c.Status.TakeOver
 	return t != nil && t.Result == nil && t.CopiedRevision != nil && t.Deadline != nil &&
-		state.MayStop(t.Deadline.Sub(now), margin) && consented(c) && !ptr.Deref(c.Spec.Paused, false)
+		state.HasTimeToStopSource(t.Deadline.Sub(now), margin) && consented(c) && !ptr.Deref(c.Spec.Paused, false)
 }
 
 // pause acts while the source is fenced. It never ends the command, which may yet have to undo its changes.

@@ -70,10 +70,10 @@ func (a *adopter) fitsPause(t v1alpha1.TakeOverStatus) error {
 	// An older operator only reports the whole pause.
 	copying := cmp.Or(t.CopyTime, t.ExpectedPause, &metav1.Duration{}).Duration
 	most, margin := importer.MaxPause(a.cluster.Spec.Adopt), a.old.source.StopMargin()
-	if state.MayStop(most-copying, margin) {
+	if state.HasTimeToStopSource(most-copying, margin) {
 		return nil
 	}
-	ample := state.AmplePause(copying, margin)
+	ample := state.RecommendedMaxPause(copying, margin)
 	longer := cli.Change{Cluster: a.cluster, Spec: map[string]any{"adopt": map[string]any{"maxPause": ample.String()}}}
 	return fmt.Errorf("nothing was changed, because the copy takes about %s and stopping the source %s, but "+
 		"spec.adopt.maxPause is %s. To allow more: %s%s", view.Age(copying), view.Age(margin), view.Age(most),

@@ -22,7 +22,7 @@ func HasEndpointSlice(c *state.Cluster, a state.Alias) bool {
 // Invariant: a slice can redirect anyone's traffic, so someone else's Service gets one only after the switch of an
 // approved takeover.
 func MayRouteToMembers(c *state.Cluster, a state.Alias) bool {
-	return len(a.Ports) > 0 && ((!a.Foreign && c.Formed()) || c.TookOver() || HasEndpointSlice(c, a))
+	return len(a.Ports) > 0 && ((!a.Foreign && c.Formed()) || c.TookOverExternalEtcd() || HasEndpointSlice(c, a))
 }
 
 // WhyPodNamesUnsafe says why the Pod DNS names below an alias Service are not published: whatever managed the old etcd,

@@ -83,7 +83,7 @@ func caBundleRestartNeed(c *state.Cluster, m state.Member) Need {
 	if n := enablingTLSNeed(c, m); n.Treatment != Untouched {
 		return n
 	}
-	if m.Pod == nil || !c.TLS.HasOutdatedTrust(*m.Pod) {
+	if m.Pod == nil || !c.TLS.HasOutdatedCABundle(*m.Pod) {
 		return Need{}
 	}
 	n := Need{
@@ -194,7 +194,7 @@ func quotaRestartNeed(c *state.Cluster, m state.Member) Need {
 // temporary value and can return to the value in the spec.
 func snapshotCountNeed(c *state.Cluster, m state.Member) Need {
 	switch {
-	case c.ExceedsSnapshotCount(m):
+	case c.ExceedsMaxSnapshotCount(m):
 		return Need{Treatment: Recreated, Activity: v1alpha1.ReasonUpgrading,
 			Why: "the upgrade needs a lower snapshot count first"}
 	case m.Pod != nil && m.Pod.CountHeld && c.MinSnapshotCount() == 0 && c.MaxSnapshotCount() == 0:

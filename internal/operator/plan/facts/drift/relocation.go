@@ -100,7 +100,7 @@ func RemainingStartupWait(c *state.Cluster, m state.Member) time.Duration {
 // LowestFreeOrdinal returns the lowest member ordinal below spec.replicas that is not in use.
 func LowestFreeOrdinal(c *state.Cluster) (slot int, vacant bool) {
 	for slot := range c.Replicas() {
-		if !c.SlotOccupied(slot) {
+		if !c.IsOrdinalInUse(slot) {
 			return slot, true
 		}
 	}

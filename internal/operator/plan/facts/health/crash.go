@@ -43,7 +43,7 @@ func peerRunsSameConfig(c *state.Cluster, m state.Member) bool {
 		if other.ID == m.ID || other.Health != state.Healthy || other.Pod == nil {
 			return false
 		}
-		bundleRuledOut := other.Pod.Trust == m.Pod.Trust || m.RecordedStarted() || ExitedOnBadData(*m.Pod)
+		bundleRuledOut := other.Pod.Trust == m.Pod.Trust || m.IsRecordedAsStarted() || ExitedOnBadData(*m.Pod)
 		return bundleRuledOut && member.Compare(other.Pod.Applied, m.Pod.Applied).None()
 	})
 }

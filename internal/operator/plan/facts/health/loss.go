@@ -76,13 +76,13 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 		return Loss{Why: "it has stale raft voters", certain: true}
 	case m.Health != state.Unhealthy:
 		return Loss{}
-	case m.Wiped():
+	case m.FoundVolumeWiped():
 		return Loss{Why: "its data was wiped and it refuses to start empty", certain: true}
 	case volumes.WhyPVCOutdated(c, m.Name, m.Volume) != "":
 		return Loss{Why: volumes.WhyPVCOutdated(c, m.Name, m.Volume), certain: true}
-	case m.Rebound() && QuorumNeedsRestoredPVs(c):
+	case m.IsReboundToOtherPV() && QuorumNeedsRestoredPVs(c):
 		return Loss{} // its data is evidence for a recovery
-	case m.Rebound():
+	case m.IsReboundToOtherPV():
 		return Loss{Why: "its data was restored to a different PersistentVolume and may be an older copy", certain: true}
 	}
 	var l Loss
@@ -138,7 +138,7 @@ func lossOnRequest(c *state.Cluster, m state.Member, found Loss) Loss {
 	default:
 		since := m.Pod.NotReadySince
 		if since.IsZero() {
-			since = m.Pod.AwaitedSince()
+			since = m.Pod.ExpectedToRunSince()
 		}
 		l.CountsAt = since.Add(RequestPatience)
 		if found.Why != "" && found.CountsAt.Before(l.CountsAt) {
@@ -250,7 +250,7 @@ func WhyDataLost(c *state.Cluster, m state.Member) string {
 		c.HasForeignObject("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)) {
 		return ""
 	}
-	if m.Wiped() {
+	if m.FoundVolumeWiped() {
 		return "its data was wiped and it refuses to start empty"
 	}
 	return WhyStorageLost(c, m)
@@ -283,5 +283,5 @@ func WhyNodeWaitExpired(c *state.Cluster, m state.Member) string {
 // its volume would be deleted with its Pod. Only an administrator can decide whether the member's data is needed.
 func NeedsRestartThatLosesData(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
-	return !c.Ephemeral() && trust.RejectsOperator(c, m) && (v == nil || v.WhyUnusable() != "" || v.PV.NoNode())
+	return !c.Ephemeral() && trust.RejectsOperator(c, m) && (v == nil || v.WhyUnusable() != "" || v.PV.HasNoNodeToAttach())
 }

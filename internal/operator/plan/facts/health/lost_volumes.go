@@ -35,4 +35,4 @@ func hasUnreadablePVC(c *state.Cluster) bool {
 }
 
 // LostWithNode reports whether the member's volume is local to a Node that no longer exists.
-func LostWithNode(m state.Member) bool { return m.OnLocalVolume() && m.Volume.PV.NoNode() }
+func LostWithNode(m state.Member) bool { return m.OnLocalVolume() && m.Volume.PV.HasNoNodeToAttach() }

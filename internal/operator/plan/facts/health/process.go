@@ -25,7 +25,7 @@ const StartingGrace = 30 * time.Second
 func NeverRan(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	switch {
-	case m.RecordedStarted() || m.Probe.Answered:
+	case m.IsRecordedAsStarted() || m.Probe.Answered:
 		return false
 	case p == nil && m.Volume == nil:
 		return !m.Launched // a launched one may have a Pod and PVC that the cache lacks, or have lost them

@@ -29,12 +29,13 @@ func MajorityReady(c *state.Cluster) bool {
 // names no member and this member's data hash differs from the majority's. In both cases, a majority of the other
 // voters must have identical data.
 func IsCorrupt(c *state.Cluster, m state.Member) bool {
-	return (c.HasCorruptAlarm(m.ID) || (c.HasUnattributedAlarm() && c.DiffersFromMajority(m))) && MajorityHasSameData(c)
+	return (c.HasCorruptAlarm(m.ID) ||
+		(c.HasCorruptAlarmWithoutMember() && c.HashDiffersFromMajority(m))) && MajorityHasSameData(c)
 }
 
 // MajorityHasSameData reports whether a majority of the voters has identical data.
 func MajorityHasSameData(c *state.Cluster) bool {
-	return c.CountAgreeingVoters() >= quorum.Majority(c.VoterCount())
+	return c.CountVotersWithSameHash() >= quorum.Majority(c.VoterCount())
 }
 
 // QuorumMembers returns the membership in the form that quorum.Project takes.
@@ -76,7 +77,7 @@ func OutvotedAdvice(c *state.Cluster) reasons.Action {
 // MustMoveToLowerOrdinal reports whether the member has an ordinal beyond spec.replicas, and must move to a lower
 // ordinal.
 func MustMoveToLowerOrdinal(c *state.Cluster, m state.Member) bool {
-	return m.Surge() && m.Slot >= c.Replicas()
+	return m.IsTemporaryExtraVoter() && m.Slot >= c.Replicas()
 }
 
 // IsTemporaryExtra reports whether the member is the temporary extra member of a relocation. Its ordinal is beyond
@@ -96,7 +97,7 @@ func LacksFormerVoter(c *state.Cluster) bool {
 // until there is a second voter, and does not apply while several members are scaled down to one.
 func OnlyMemberHasStandIn(c *state.Cluster) bool {
 	others := c.MembersWith(func(m state.Member) bool { return !m.Learner && m.Slot != 0 })
-	if len(others) == 0 || slices.ContainsFunc(others, func(m state.Member) bool { return !m.Surge() }) {
+	if len(others) == 0 || slices.ContainsFunc(others, func(m state.Member) bool { return !m.IsTemporaryExtraVoter() }) {
 		return false
 	}
 	if c.Replicas() == 1 {

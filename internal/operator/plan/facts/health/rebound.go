@@ -8,7 +8,9 @@ import (
 // VotersOnRestoredPVs are the voters whose PVC is now bound to another PersistentVolume, as after a restore by a backup
 // tool, and may hold data.
 func VotersOnRestoredPVs(c *state.Cluster) []state.Member {
-	return c.MembersWith(func(m state.Member) bool { return !m.Learner && m.Rebound() && WhyDataLost(c, m) == "" })
+	return c.MembersWith(func(m state.Member) bool {
+		return !m.Learner && m.IsReboundToOtherPV() && WhyDataLost(c, m) == ""
+	})
 }
 
 // QuorumNeedsRestoredPVs reports whether some voters' PVCs are now bound to other PersistentVolumes, as after a restore
@@ -21,7 +23,9 @@ func QuorumNeedsRestoredPVs(c *state.Cluster) bool {
 	if !c.Etcd.Listed {
 		voters = max(voters, len(c.Latch.Launched))
 	}
-	original := c.MembersWith(func(m state.Member) bool { return !m.Learner && !m.Rebound() && WhyDataLost(c, m) == "" })
+	original := c.MembersWith(func(m state.Member) bool {
+		return !m.Learner && !m.IsReboundToOtherPV() && WhyDataLost(c, m) == ""
+	})
 	return len(original) < quorum.Majority(voters)
 }
 

@@ -45,7 +45,7 @@ func replacementLacksRoom(c *state.Cluster, m state.Member) bool {
 	case !isVolumeWorthKeeping(c, m):
 		return false
 	case p != nil:
-		return !c.HoldsRoom(p)
+		return !c.PlaceholderReservesNode(p)
 	default:
 		return c.NoRoom || (c.Shortages[m.ID].Seen && mayAskForNode(c, m) && c.PlaceholderRefusal == "")
 	}
@@ -85,7 +85,7 @@ func requiresSeparateZones(c *state.Cluster) bool {
 // podCanRunAnywhereInZone reports whether the member's own Pod is not tied to its failed node, and can be scheduled
 // anywhere in its zone. That pending Pod already makes an autoscaler add a node, so no placeholder Pod is needed.
 func podCanRunAnywhereInZone(c *state.Cluster, m state.Member) bool {
-	return nodes.MemberKnownStopped(m) || c.Nodes[m.NodeName()].OutOfService || m.Volume.PV.NoNode()
+	return nodes.MemberKnownStopped(m) || c.Nodes[m.NodeName()].OutOfService || m.Volume.PV.HasNoNodeToAttach()
 }
 
 // removalsRaiseFailureTolerance reports whether the member's node has been down for too long, and removing all voters

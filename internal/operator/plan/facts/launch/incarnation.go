@@ -25,7 +25,7 @@ func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 		ClusterID: c.Etcd.ClusterID,
 		PeerURL:   trust.NextPeerURL(c, m),
 		Version:   versions.ForStoppedMember(c, m),
-		Surge:     m.Surge() || (health.DataMissing(c, m) && m.Learner && m.Slot >= c.Replicas()),
+		Surge:     m.IsTemporaryExtraVoter() || (health.DataMissing(c, m) && m.Learner && m.Slot >= c.Replicas()),
 	}
 	SetVolumeAndQuotaSizes(c, m, &in)
 	if given := sizing.StartingQuota(c); given != sizing.WantedQuota(c) {
@@ -77,12 +77,12 @@ func skipsInitialCorruptionCheck(c *state.Cluster, m state.Member) (skips, compa
 	switch {
 	case c.Ephemeral(): // it would be replaced if its flags changed
 		return false, false
-	case slices.ContainsFunc(peers, state.Member.TooLargeToCompare):
+	case slices.ContainsFunc(peers, state.Member.TooLargeToHash):
 		return true, false
 	case m.StoppedForDefragmentation():
 		return true, true
 	default:
-		together := (m.Started || m.RecordedStarted()) && slices.ContainsFunc(peers, down)
+		together := (m.Started || m.IsRecordedAsStarted()) && slices.ContainsFunc(peers, down)
 		return together, together
 	}
 }
@@ -101,7 +101,7 @@ func StartOptions(c *state.Cluster, m state.Member) state.Start {
 		s.Trust, s.Certificates, s.AnyPeerName = c.TLS.Trust, c.TLS.Revision(), c.TLS.AnyPeerName
 	}
 	switch {
-	case m.Started || m.RecordedStarted():
+	case m.Started || m.IsRecordedAsStarted():
 		s.Existing, s.Sealed = true, true
 		s.InitialCluster = state.InitialCluster([]state.InitialMember{initialMember(c, m)})
 	case IsBootstrapMember(c, m):
@@ -151,7 +151,7 @@ func WhyCannotStart(c *state.Cluster, m state.Member) string {
 		return v.WhyUnusable()
 	case v.Retired:
 		return fmt.Sprintf("its PVC %s is retired", v.Name)
-	case v.Rebound():
+	case v.IsReboundToOtherPV():
 		return "its data was restored to a different PersistentVolume"
 	default:
 		return ""

@@ -38,7 +38,7 @@ func RequiredNode(c *state.Cluster, m state.Member) string {
 	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService && !MemberKnownStopped(m) {
 		return m.Volume.Node
 	}
-	if c.Holder.Holds(m.Volume) && c.Holder.Locks {
+	if c.Holder.KeepsAttached(m.Volume) && c.Holder.Locks {
 		return nodeThatFilledVolume(c, m)
 	}
 	return ""
@@ -122,9 +122,9 @@ const FirstNodeTime = 10 * time.Second
 func nodeThatFilledVolume(c *state.Cluster, m state.Member) string {
 	node := ""
 	switch r := c.Takeover(); {
-	case c.Holder.Holds(m.Volume):
+	case c.Holder.KeepsAttached(m.Volume):
 		node = c.Holder.Node
-	case r != nil && r.Switched(c.Latch) && !r.Finished && c.Now.Sub(c.Latch.Since) < FirstNodeTime &&
+	case r != nil && r.HasReplacedOldCluster(c.Latch) && !r.Finished && c.Now.Sub(c.Latch.Since) < FirstNodeTime &&
 		m.ID == records.SeededMember(c.Object, *r).MemberID:
 		node = m.Volume.Node
 	}

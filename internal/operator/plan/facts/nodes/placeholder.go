@@ -20,7 +20,7 @@ func DescribePlaceholder(c *state.Cluster, m state.Member) string {
 	case p == nil && c.PlaceholderRefusal != "":
 		return "Pod " + jobs.PlaceholderName(m.Name) + ", which would ask for a node, cannot be created: " +
 			c.PlaceholderRefusal
-	case p == nil, c.HoldsRoom(p):
+	case p == nil, c.PlaceholderReservesNode(p):
 		return ""
 	case p.Unschedulable != "":
 		return "Pod " + p.Pod + " asks for a node, but " + state.Truncate(p.Unschedulable, maxAnswer)

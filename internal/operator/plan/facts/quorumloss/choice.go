@@ -65,7 +65,7 @@ func markConflictingSources(found []sourceCandidate) {
 	}
 	checks := map[string]podresult.DataCheck{}
 	for _, reports := range histories {
-		maps.Copy(checks, podresult.CrossCheck(reports))
+		maps.Copy(checks, podresult.CrossCheckSources(reports))
 	}
 	for i := range found {
 		f := &found[i]
@@ -178,7 +178,7 @@ func SourceFailure(c *state.Cluster, r *state.Reseed) string {
 	switch {
 	case SourceLost(c, r):
 		return "its PVC " + r.Loss.ChosenSource().Volume.Volume + " or its PersistentVolume was deleted"
-	case r.Kind() == state.KindQuorumLoss && !r.Seeded() && r.SeedPod != nil && r.SeedPod.Refused:
+	case r.Kind() == state.KindQuorumLoss && !r.HasDataOnNewVolume() && r.SeedPod != nil && r.SeedPod.Refused:
 		return state.Truncate(r.SeedPod.Failure, state.MaxMessage)
 	default:
 		return ""
@@ -188,7 +188,7 @@ func SourceFailure(c *state.Cluster, r *state.Reseed) string {
 // SourceLost reports whether the volume that a recovery was to copy is gone.
 func SourceLost(c *state.Cluster, r *state.Reseed) bool {
 	s := r.Loss.ChosenSource()
-	if r.Seeded() || len(r.Loss.Sources) == 0 || s == nil || s.Volume == nil {
+	if r.HasDataOnNewVolume() || len(r.Loss.Sources) == 0 || s == nil || s.Volume == nil {
 		return false
 	}
 	v := c.VolumeByUID(s.Volume.VolumeUID)

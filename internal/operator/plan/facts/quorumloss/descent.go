@@ -28,7 +28,7 @@ func successorClustersByID(c *state.Cluster, found []sourceCandidate) map[uint64
 		if r.FetchesData() {
 			replaced = r.Restore.ClusterID
 		}
-		if r.Finished || r.Switched(c.Latch) {
+		if r.Finished || r.HasReplacedOldCluster(c.Latch) {
 			source := r.Loss.ChosenSource()
 			continued := !r.FetchesData() && source != nil && source.ClusterID == replaced
 			d := podresult.Descent{At: all[replaced].At, Recovered: continued}

@@ -110,7 +110,7 @@ func withApprovalBeforeInspection(c *state.Cluster, loss state.QuorumLoss) state
 	early, consent := loss, c.Object.Spec.Recovery
 	early.AnyVolume = true
 	early.ID = records.LossID(early)
-	if consent != nil && consent.QuorumLossID == early.ID && loss.Rebound() && loss.Chosen != 0 &&
+	if consent != nil && consent.QuorumLossID == early.ID && loss.HasSurvivorOnOtherPV() && loss.Chosen != 0 &&
 		len(loss.SourceNames(v1alpha1.SourceUnknown)) == 0 {
 		return early
 	}
@@ -147,28 +147,30 @@ func whyDataUnusable(m state.Member, r podresult.DataReport) string {
 func missingVoters(
 	c *state.Cluster, loss state.QuorumLoss, voters []uint64, names map[uint64]string,
 	reports map[uint64]podresult.DataReport,
-) []state.Missing {
-	var list []state.Missing
+) []state.MissingVoter {
+	var list []state.MissingVoter
 	for _, id := range voters {
 		if slices.ContainsFunc(loss.Survivors, func(s state.Survivor) bool { return s.MemberID == id }) {
 			continue
 		}
 		entry := missingVoter(c, id, names[id], reports)
 		// The user confirms members by name, so a name must not also refer to another member, least of all a survivor.
-		if slices.ContainsFunc(list, func(m state.Missing) bool { return m.Name == entry.Name }) ||
+		if slices.ContainsFunc(list, func(m state.MissingVoter) bool { return m.Name == entry.Name }) ||
 			slices.ContainsFunc(loss.Survivors, func(s state.Survivor) bool { return s.Name == entry.Name }) {
 			entry.Name = metadata.FormatID(id)
 		}
 		list = append(list, entry)
 	}
-	slices.SortFunc(list, func(a, b state.Missing) int {
+	slices.SortFunc(list, func(a, b state.MissingVoter) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.MemberID, b.MemberID))
 	})
 	return list
 }
 
-func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]podresult.DataReport) state.Missing {
-	entry := state.Missing{MemberID: id, Name: cmp.Or(name, metadata.FormatID(id))}
+func missingVoter(
+	c *state.Cluster, id uint64, name string, reports map[uint64]podresult.DataReport,
+) state.MissingVoter {
+	entry := state.MissingVoter{MemberID: id, Name: cmp.Or(name, metadata.FormatID(id))}
 	r, inspected := reports[id]
 	if m := c.MemberByID(id); m != nil {
 		entry.Node, entry.Why, entry.NoNode = m.NodeName(), health.WhyDataLost(c, *m), health.WhyNodeWaitExpired(c, *m) != ""

@@ -28,7 +28,7 @@ func Examine(c *state.Cluster) Examination {
 		return Examination{Loss: new(UninspectedLoss(c))}
 	}
 	left, suspected := remainingMembers(c)
-	if !suspected && !c.WouldIgnoreRetained() && !e.hasLongBeenLeaderless(c, left) {
+	if !suspected && !c.WouldIgnoreRetainedPVCs() && !e.hasLongBeenLeaderless(c, left) {
 		return e
 	}
 	if len(c.Leftovers.Foreign) > 0 {
@@ -87,9 +87,9 @@ func remainingMembers(c *state.Cluster) (left []state.Member, suspected bool) {
 			left = append(left, m)
 		}
 	}
-	unwiped := slices.DeleteFunc(slices.Clone(left), func(m state.Member) bool { return m.Wiped() })
+	unwiped := slices.DeleteFunc(slices.Clone(left), func(m state.Member) bool { return m.FoundVolumeWiped() })
 	usable := slices.DeleteFunc(slices.Clone(unwiped), func(m state.Member) bool {
-		return health.CrashesOnBadData(m) || m.Rebound() || sizing.NeedsNewVolume(c, m)
+		return health.CrashesOnBadData(m) || m.IsReboundToOtherPV() || sizing.NeedsNewVolume(c, m)
 	})
 	if slices.ContainsFunc(usable, func(m state.Member) bool { return m.Pod != nil && m.Pod.Ready }) {
 		usable = unwiped // members that were just ready are probably only electing a leader
@@ -107,7 +107,7 @@ func (e *Examination) hasLongBeenLeaderless(c *state.Cluster, left []state.Membe
 	wait := time.Duration(0)
 	for _, m := range left {
 		if m.Pod == nil || m.Pod.NotReadySince.IsZero() ||
-			((!c.Answers(m) || m.Probe.Leader != 0) && !onlyMemberMayAwaitQuorum(c, m)) {
+			((!c.RespondsAsItself(m) || m.Probe.Leader != 0) && !onlyMemberMayAwaitQuorum(c, m)) {
 			return false
 		}
 		wait = max(wait, member.RepairAfter(c.Object)-c.Now.Sub(m.Pod.NotReadySince))
@@ -262,5 +262,5 @@ func Current(c *state.Cluster) *state.QuorumLoss {
 // container of the restored Pod.
 func VolumeBeingFilled(m state.Member) bool {
 	p := m.Pod
-	return m.Rebound() && p != nil && !p.Finished && !p.Terminating && p.Initializing
+	return m.IsReboundToOtherPV() && p != nil && !p.Finished && !p.Terminating && p.Initializing
 }

@@ -14,18 +14,18 @@ import (
 
 // findOtherSideOfFork returns the best of the ranked sources on the other side of a fork from f, or an abandoned
 // lineage.
-func findOtherSideOfFork(f sourceCandidate, ranked []sourceCandidate) state.Rival {
+func findOtherSideOfFork(f sourceCandidate, ranked []sourceCandidate) state.ForkedHistory {
 	if i := slices.IndexFunc(ranked, func(a sourceCandidate) bool { return a.Name == f.check.AbandonedIn }); i >= 0 {
-		return state.Rival{Source: ranked[i].Name, Lineage: ranked[i].report.Abandoned}
+		return state.ForkedHistory{Source: ranked[i].Name, Lineage: ranked[i].report.Abandoned}
 	}
 	for _, other := range ranked {
 		disputed := slices.Contains(f.check.DisputedBy, other.Name) && (f.Archive != nil || other.Archive != nil)
 		outvoted := f.State == v1alpha1.SourceContradicted && mayHaveForked(other, f, ranked)
 		if disputed || outvoted || mayHaveForked(f, other, ranked) {
-			return state.Rival{Source: other.Name}
+			return state.ForkedHistory{Source: other.Name}
 		}
 	}
-	return state.Rival{}
+	return state.ForkedHistory{}
 }
 
 // mayHaveForked reports whether a restored volume may have writes that a good archive lacks: the archive ranks higher,
@@ -55,7 +55,7 @@ func ForkAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
 	if s == nil || s.State != v1alpha1.SourceDisputed {
 		return reasons.NoAction
 	}
-	return reasons.ChooseHistory.With(s.Name, s.Rival, commandToKeepForkSide(c, state.Rival{Source: s.Name}),
+	return reasons.ChooseHistory.With(s.Name, s.Rival, commandToKeepForkSide(c, state.ForkedHistory{Source: s.Name}),
 		commandToKeepForkSide(c, s.Rival))
 }
 
@@ -77,14 +77,14 @@ func describeFork(c *state.Cluster, loss state.QuorumLoss) []string {
 	return []string{
 		fmt.Sprintf("%s %s and %s each have writes that the other lacks. Choose one. You can copy keys from the other "+
 			"afterward.", fork, s.Name, s.Rival),
-		fmt.Sprintf(choice, s.Name, s.Rival, "", commandToKeepForkSide(c, state.Rival{Source: s.Name})),
+		fmt.Sprintf(choice, s.Name, s.Rival, "", commandToKeepForkSide(c, state.ForkedHistory{Source: s.Name})),
 		fmt.Sprintf(choice, s.Rival, s.Name, leased, commandToKeepForkSide(c, s.Rival)),
 	}
 }
 
 // commandToKeepForkSide returns the command that continues the cluster from one side of a fork. A restore in place
 // requires --leased-keys, because no member runs that could show the present lock holders.
-func commandToKeepForkSide(c *state.Cluster, side state.Rival) string {
+func commandToKeepForkSide(c *state.Cluster, side state.ForkedHistory) string {
 	if side.Lineage != "" {
 		return fmt.Sprintf("kubectl quorate restore %s -n %s --in-place --archive %s --lineage %s --leased-keys drop",
 			c.Object.Name, c.Object.Namespace, strings.TrimPrefix(side.Source, state.ArchivePrefix),

@@ -100,7 +100,7 @@ func lastRevisions(c *state.Cluster, matches func(state.Inspection) bool) []int6
 func lacksHashAtArchiveEnd(i state.Inspection, archived []int64) bool {
 	return i.Report != nil && slices.ContainsFunc(archived, func(revision int64) bool {
 		_, hashed := i.Report.Hashes[revision]
-		return revision > i.Report.Committed() && revision <= i.Report.Revision && !hashed &&
+		return revision > i.Report.CommittedRevision() && revision <= i.Report.Revision && !hashed &&
 			!slices.Contains(i.Revisions, revision)
 	})
 }

@@ -104,7 +104,7 @@ func DescribeLostWrites(loss state.QuorumLoss, s state.DataSource) string {
 // DescribePossibleDataLoss says which data a recovery cannot bring back.
 func DescribePossibleDataLoss(loss state.QuorumLoss) string {
 	s, buffered := loss.ChosenSource(), ""
-	if a := loss.BufferingArchive(); a != nil {
+	if a := loss.ArchiveWithUnstoredWrites(); a != nil {
 		buffered = fmt.Sprintf(" The archiver of %s still holds writes up to revision %d that it has not uploaded: keep "+
 			"its Pod, and repair its storage before you approve.", a.Name, a.Buffered)
 	}

@@ -20,8 +20,8 @@ func FullNodeProblem(c *state.Cluster, v state.Volume) *reasons.Problem {
 	case i == nil:
 	case i.Lacks != "":
 		return full(i.Node, " (out of "+i.Lacks+")")
-	case i.Problem != nil && i.Problem.Cause == reasons.NoRoom && c.OnlyHost(v) != "":
-		return full(c.OnlyHost(v), "")
+	case i.Problem != nil && i.Problem.Cause == reasons.NoRoom && c.OnlyNodeForVolume(v) != "":
+		return full(c.OnlyNodeForVolume(v), "")
 	case i.Admitted || i.Report != nil || i.Waiting != "":
 		return nil
 	}
@@ -30,7 +30,7 @@ func FullNodeProblem(c *state.Cluster, v state.Volume) *reasons.Problem {
 
 // lastFullNodeProblem keeps the problem in the status between two attempts, so that ActionRequired does not flap.
 func lastFullNodeProblem(c *state.Cluster, v state.Volume) *reasons.Problem {
-	for _, p := range c.Remembered().FullNodes {
+	for _, p := range c.ReportedWaits().FullNodes {
 		if p.MayBeAbout(v.Name) {
 			return &p
 		}

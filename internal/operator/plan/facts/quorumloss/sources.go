@@ -34,7 +34,7 @@ type sourceCandidate struct {
 func newCandidate(name string, cluster uint64, r podresult.DataReport) sourceCandidate {
 	s := state.DataSource{
 		Name: name, ClusterID: cluster,
-		Reason: state.Truncate(state.StripVarying(cmp.Or(r.Unknown, r.Problem, r.Incomplete)), state.MaxMessage),
+		Reason: state.Truncate(state.StripVaryingErrorParts(cmp.Or(r.Unknown, r.Problem, r.Incomplete)), state.MaxMessage),
 	}
 	switch {
 	case r.Unknown != "":
@@ -64,9 +64,9 @@ func newSurvivor(c *state.Cluster, m state.Member, r podresult.DataReport) state
 	return state.Survivor{
 		Name: m.Name, MemberID: m.ID, Volume: m.Volume.Name, VolumeUID: m.Volume.UID,
 		PersistentVolume: m.Volume.PersistentVolume,
-		Version:          member.ClusterFor(c, state.NewCluster).SalvageVersion(m.Volume),
-		LastTerm:         r.LastTerm, LastIndex: r.LastIndex, Commit: r.Commit, Rebound: m.Rebound(),
-		Unstartable: r.Incomplete != "" || health.CrashesOnBadData(m) || m.Wiped() || sizing.NeedsNewVolume(c, m),
+		Version:          member.ClusterFor(c, state.NewCluster).EtcdVersionToReadVolume(m.Volume),
+		LastTerm:         r.LastTerm, LastIndex: r.LastIndex, Commit: r.Commit, Rebound: m.IsReboundToOtherPV(),
+		Unstartable: r.Incomplete != "" || health.CrashesOnBadData(m) || m.FoundVolumeWiped() || sizing.NeedsNewVolume(c, m),
 	}
 }
 

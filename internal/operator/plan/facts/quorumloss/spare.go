@@ -33,7 +33,7 @@ func SpareVolumesNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, m
 	}
 	certain := c.Object.Spec.Storage.StorageClassName != nil // the default class may have a provisioner by now
 	return fmt.Sprintf("%s of StorageClass %s with at least %s%s", state.Count(count, "spare PersistentVolume"), class,
-		&size, where), certain && c.Supplies[class].CountFitting(size.Value(), nodes...) < count
+		&size, where), certain && c.Supplies[class].CountFittingVolumes(size.Value(), nodes...) < count
 }
 
 // describeSpareVolumes is the part of a recovery's plan that is about statically provisioned PersistentVolumes.

@@ -38,7 +38,7 @@ func ReplacementAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	// While the members' data differs, this member's data may be the correct copy.
 	remade := templates.CrashFixNeedsNewPod(c, m) && !c.DataDiffers()
 	stuck := unusable || remade || health.NeedsRestartThatLosesData(c, m) || nodes.WhyNoNodeForVolume(c, m) != ""
-	if !stuck || alone || m.Rebound() || !c.Etcd.Listed || health.ReplacementRequested(c, m) {
+	if !stuck || alone || m.IsReboundToOtherPV() || !c.Etcd.Listed || health.ReplacementRequested(c, m) {
 		return reasons.NoAction
 	}
 	if !unusable && awaitsUncordon(c, m) {
@@ -69,7 +69,8 @@ const mountTime = 2 * time.Minute
 // PodStartIsOverdue reports whether the Pod has been waiting for a node, its volumes or its image for at least
 // mountTime.
 func PodStartIsOverdue(c *state.Cluster, p *state.Pod) bool {
-	return p != nil && !p.Running && c.Now.Sub(p.AwaitedSince()) >= mountTime && c.Now.Sub(p.NotReadySince) >= mountTime
+	return p != nil && !p.Running && c.Now.Sub(p.ExpectedToRunSince()) >= mountTime &&
+		c.Now.Sub(p.NotReadySince) >= mountTime
 }
 
 // PodEventsAdvice points to the Pod's events, the only place where Kubernetes says why a node does not create its

@@ -83,7 +83,7 @@ func IsLearnerDuringOutage(c *state.Cluster, m state.Member) bool {
 // describeMember says what is wrong with a member that has a Pod.
 func describeMember(c *state.Cluster, m state.Member) string {
 	p := m.Pod
-	text := m.Name + " " + cmp.Or(m.Reason, "is not ready"+p.BlockerSuffix())
+	text := m.Name + " " + cmp.Or(m.Reason, "is not ready"+p.ReadinessBlockerSuffix())
 	if p.Node != "" && !strings.Contains(text, "node "+p.Node) {
 		text += cmp.Or(nodes.DescribeIfDown(c, p.Node), " (node "+p.Node+")")
 	}

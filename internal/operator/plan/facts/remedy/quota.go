@@ -90,7 +90,8 @@ func freeQuotaAdvice(c *state.Cluster) reasons.Action {
 	}
 	var names []string
 	for _, v := range c.Leftovers.Volumes {
-		if v.Retired && !v.Rebound() && !v.Terminating && state.BaseToken(v.Token) == state.BaseToken(c.Latch.Token) {
+		if v.Retired && !v.IsReboundToOtherPV() && !v.Terminating &&
+			state.BaseToken(v.Token) == state.BaseToken(c.Latch.Token) {
 			names = append(names, v.Name)
 		}
 	}

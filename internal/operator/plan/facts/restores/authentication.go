@@ -7,5 +7,5 @@ import (
 
 // HasOutdatedAuthentication reports whether spec.access has changed since the data was put on the new volume.
 func HasOutdatedAuthentication(c *state.Cluster, r *state.Reseed) bool {
-	return r.Seeded() && r.Volume.Authentication != jobs.InitialAuthentication(c)
+	return r.HasDataOnNewVolume() && r.Volume.Authentication != jobs.InitialAuthentication(c)
 }

@@ -20,7 +20,7 @@ func Pending(c *state.Cluster) bool {
 	case !c.Formed():
 		return false
 	case r != nil:
-		return r.FetchesData() && !r.Seeded()
+		return r.FetchesData() && !r.HasDataOnNewVolume()
 	default:
 		return c.Restore != nil && !c.RestoreHasBegun() && IsApproved(c)
 	}
@@ -34,7 +34,7 @@ func IsApproved(c *state.Cluster) bool {
 // StopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.
 func StopsMembers(c *state.Cluster) bool {
 	r := c.ActiveReseed()
-	return r.FetchesData() && r.Seeded()
+	return r.FetchesData() && r.HasDataOnNewVolume()
 }
 
 // firstStartTime is how long the first member of a restore or takeover may take to start before the cluster counts
@@ -49,7 +49,7 @@ func FirstStartCondition(c *state.Cluster) (reason, message string) {
 	}
 	for _, r := range c.Reseeds {
 		switch {
-		case !r.FetchesData() || r.Finished || !r.Switched(c.Latch):
+		case !r.FetchesData() || r.Finished || !r.HasReplacedOldCluster(c.Latch):
 		case r.Kind() == state.KindTakeover:
 			return v1alpha1.ReasonTakingOver, "the first member is starting with the source's data"
 		case r.Restore.Asked.StartsIfEmpty(): // there may have been no backup

@@ -11,7 +11,7 @@ import (
 // QuotaReached reports whether a NOSPACE alarm is active. No member is added during it, so the fix cannot wait for more
 // voters.
 func QuotaReached(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Etcd.Alarms, func(a state.Alarm) bool { return a.Means().QuotaReached })
+	return slices.ContainsFunc(c.Etcd.Alarms, func(a state.Alarm) bool { return a.Meaning().QuotaReached })
 }
 
 // WantedQuota is the quota that the spec asks for, or that follows from the volumes.

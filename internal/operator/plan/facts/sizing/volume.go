@@ -31,7 +31,7 @@ const fullMark = "no space left on device"
 func SmallestVolumeSize(c *state.Cluster) int64 {
 	smallest := int64(0)
 	for _, m := range c.Members {
-		if m.Volume == nil || m.Volume.Request == 0 || m.Volume.Rebound() {
+		if m.Volume == nil || m.Volume.Request == 0 || m.Volume.IsReboundToOtherPV() {
 			continue
 		}
 		if usable := m.Volume.UsableBytes(); smallest == 0 || usable < smallest {
@@ -82,7 +82,7 @@ func DownOnFullVolumes(c *state.Cluster) bool {
 // NeedsNewVolume reports whether the member's volume is full, its expansion has failed, and a new volume would be
 // larger.
 func NeedsNewVolume(c *state.Cluster, m state.Member) bool {
-	return CrashesOnFullVolume(m) && m.Volume.Capacity < CommonVolumeSize(c) && c.Remembered().ExpansionFailed
+	return CrashesOnFullVolume(m) && m.Volume.Capacity < CommonVolumeSize(c) && c.ReportedWaits().ExpansionFailed
 }
 
 // VolumesGrowing reports whether volumes are smaller than desired. The quota is raised once they have grown.

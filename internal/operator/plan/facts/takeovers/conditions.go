@@ -34,7 +34,7 @@ func SourceInSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
 
 // IsApproved reports whether the user has approved the takeover: spec.adopt.takeOver names the etcd cluster that the
 // trial copy read.
-func IsApproved(c *state.Cluster, trial *state.Trial) bool {
+func IsApproved(c *state.Cluster, trial *state.TrialCopy) bool {
 	spec := c.Object.Spec.Adopt
 	if spec == nil || trial == nil {
 		return false
@@ -80,12 +80,12 @@ func WhySourceUnsuitable(c *state.Cluster, source podresult.SourceReport) (why s
 }
 
 // WhySpecPreventsStart says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
-func WhySpecPreventsStart(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
-	switch copying := t.CopyTime(); {
+func WhySpecPreventsStart(c *state.Cluster, t *state.TrialCopy) (why string, do reasons.Action) {
+	switch copying := t.EstimatedCopyTime(); {
 	case c.AsksRollBack():
 		return "spec.adopt.rollBack is set, but there is no takeover to roll back", reasons.RemoveRollBack
-	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
-		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
+	case !state.HasTimeToStopSource(c.MaxPause()-copying, state.StopMargin):
+		ample := fmt.Sprintf(`"%.0fs"`, state.RecommendedMaxPause(copying, state.StopMargin).Seconds())
 		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
 			state.StopMargin, c.MaxPause()), reasons.IncreaseMaxPause.With(PatchAdoptCommand(c, "maxPause", ample))
 	}
@@ -97,7 +97,7 @@ func WhySpecPreventsStart(c *state.Cluster, t *state.Trial) (why string, do reas
 // the trial copy succeeded, and what to do.
 func WhyCannotBlockWrites(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
 	source := SourceOf(c)
-	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
+	unreached := slices.DeleteFunc(r.SourceMemberURLs(), func(url string) bool {
 		return slices.Contains(source.Answering, url) && !slices.Contains(source.Unproven, url)
 	})
 	switch {
@@ -140,7 +140,7 @@ func RetryCommand(c *state.Cluster) string { return PatchAdoptCommand(c, "takeOv
 const switchTime = 10 * time.Second
 
 // ExpectedWritePause estimates how long clients cannot write.
-func ExpectedWritePause(t *state.Trial) time.Duration {
+func ExpectedWritePause(t *state.TrialCopy) time.Duration {
 	return (t.Took + switchTime).Round(time.Second)
 }
 
@@ -174,7 +174,7 @@ func specChanged(c *state.Cluster, r *state.Reseed) bool {
 	unusable, _ := whyClientsWouldFail(c, r.Takeover.Trial)
 	return why != "" || unusable != "" ||
 		!equality.Semantic.DeepEqual(SourceInSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
-		r.Takeover.Fence != records.FenceOf(c.Object, *r) || (!r.Seeded() && r.Version != c.Version()) ||
+		r.Takeover.Fence != records.FenceOf(c.Object, *r) || (!r.HasDataOnNewVolume() && r.Version != c.Version()) ||
 		restores.HasOutdatedAuthentication(c, r)
 }
 
@@ -230,7 +230,7 @@ func describeSourceChangeSinceCopy(source state.TakeoverSource, copied *podresul
 
 // AwaitsSourceStop reports whether the final copy is complete, so that the old etcd cluster can be stopped.
 func AwaitsSourceStop(c *state.Cluster, r *state.Reseed) bool {
-	return r == c.ActiveReseed() && r.Takeover.Copy != nil && r.Seeded() && CancelReason(c, r) == ""
+	return r == c.ActiveReseed() && r.Takeover.Copy != nil && r.HasDataOnNewVolume() && CancelReason(c, r) == ""
 }
 
 // PodNamesRefusal says why a takeover must not begin with the Pod names in the spec, and what to do. Both are empty if

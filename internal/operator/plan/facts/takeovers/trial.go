@@ -20,7 +20,7 @@ import (
 
 // whyClientsWouldFail says what is certain to fail for the source's clients after the takeover, and what to do. Such a
 // problem refuses a takeover that has not blocked the source's writes yet, and cancels a takeover that has.
-func whyClientsWouldFail(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
+func whyClientsWouldFail(c *state.Cluster, t *state.TrialCopy) (why string, do reasons.Action) {
 	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
 		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead))
 		return fmt.Sprintf("the source has a value of %d bytes, which clients could not write again, because this "+
@@ -50,7 +50,7 @@ func JoinTruncated(items []string) string {
 // hostsMissingFromCertificate returns the hosts that the source's certificate is valid for, and this cluster's
 // certificate is not: the hosts that lead to this cluster through an alias, and all others. Both are empty while one of
 // the certificates is unknown.
-func hostsMissingFromCertificate(c *state.Cluster, t *state.Trial) (carried, others []string) {
+func hostsMissingFromCertificate(c *state.Cluster, t *state.TrialCopy) (carried, others []string) {
 	if c.TLS == nil || !c.TLS.Certificates[state.ServerCertificate].Exists {
 		return nil, nil
 	}
@@ -70,7 +70,7 @@ func hostsMissingFromCertificate(c *state.Cluster, t *state.Trial) (carried, oth
 }
 
 // aliasHosts returns the ways to spell each alias and Pod name: the usual ones, and those that the source is known by.
-func aliasHosts(c *state.Cluster, t *state.Trial) []string {
+func aliasHosts(c *state.Cluster, t *state.TrialCopy) []string {
 	known := slices.Clone(t.Hosts)
 	for _, address := range t.Advertised {
 		known = append(known, hostOf(address))
@@ -88,13 +88,13 @@ func hostOf(address string) string {
 
 // ReviewSourceUsersAdvice is the advice after a canceled takeover in which blocking the source's writes (the fence) let
 // any user change users and roles.
-func ReviewSourceUsersAdvice(t *state.Trial) reasons.Action {
+func ReviewSourceUsersAdvice(t *state.TrialCopy) reasons.Action {
 	if t == nil || !alarmDisablesPermissionChecks(t) {
 		return reasons.NoAction
 	}
 	return reasons.ReviewSourceUsers
 }
 
-func alarmDisablesPermissionChecks(t *state.Trial) bool {
+func alarmDisablesPermissionChecks(t *state.TrialCopy) bool {
 	return t.Authentication && releases.AlarmSkipsPermissions.Affects(t.Version)
 }

@@ -19,11 +19,11 @@ const maxWarning = 2000
 
 // TrialWarnings compares the etcd cluster that is taken over (the source) with this cluster, and returns what may fail,
 // depending on how clients use it.
-func TrialWarnings(c *state.Cluster, t *state.Trial) []v1alpha1.TakeOverWarning {
+func TrialWarnings(c *state.Cluster, t *state.TrialCopy) []v1alpha1.TakeOverWarning {
 	var all []v1alpha1.TakeOverWarning
 	for _, check := range []struct {
 		reason  string
-		message func(*state.Cluster, *state.Trial) string
+		message func(*state.Cluster, *state.TrialCopy) string
 	}{
 		{"PermissionChecksOff", permissionsWarning},
 		{"EgressPolicy", egressWarning},
@@ -47,7 +47,7 @@ func TrialWarnings(c *state.Cluster, t *state.Trial) []v1alpha1.TakeOverWarning 
 
 // WarningsInBrief returns a clause that lists the reasons of TrialWarnings, to append to a sentence; empty without
 // warnings.
-func WarningsInBrief(c *state.Cluster, t *state.Trial) string {
+func WarningsInBrief(c *state.Cluster, t *state.TrialCopy) string {
 	var names []string
 	for _, w := range TrialWarnings(c, t) {
 		names = append(names, w.Reason)
@@ -58,7 +58,7 @@ func WarningsInBrief(c *state.Cluster, t *state.Trial) string {
 	return ", and status.takeOver.warnings lists what clients may notice: " + strings.Join(names, ", ")
 }
 
-func permissionsWarning(_ *state.Cluster, t *state.Trial) string {
+func permissionsWarning(_ *state.Cluster, t *state.TrialCopy) string {
 	if !alarmDisablesPermissionChecks(t) {
 		return ""
 	}
@@ -67,7 +67,7 @@ func permissionsWarning(_ *state.Cluster, t *state.Trial) string {
 		releases.AlarmSkipsPermissions.FixedIn["3.5"])
 }
 
-func egressWarning(c *state.Cluster, _ *state.Trial) string {
+func egressWarning(c *state.Cluster, _ *state.TrialCopy) string {
 	names := SourceOf(c).Policies.Egress
 	if len(names) == 0 {
 		return ""
@@ -77,7 +77,7 @@ func egressWarning(c *state.Cluster, _ *state.Trial) string {
 		metadata.LabelCluster, c.Object.Name, strings.Join(names, ", "))
 }
 
-func ingressWarning(c *state.Cluster, _ *state.Trial) string {
+func ingressWarning(c *state.Cluster, _ *state.TrialCopy) string {
 	names := SourceOf(c).Policies.Ingress
 	if len(names) == 0 {
 		return ""
@@ -91,7 +91,7 @@ func sourceUsesTLS(c *state.Cluster) bool {
 	return strings.HasPrefix(c.Takeover().Restore.Adopt.Endpoints[0], "https:")
 }
 
-func schemeWarning(c *state.Cluster, _ *state.Trial) string {
+func schemeWarning(c *state.Cluster, _ *state.TrialCopy) string {
 	switch tls := metadata.WantsTLS(c.Object); {
 	case sourceUsesTLS(c) && !tls:
 		return "The source's clients use https, which this cluster does not serve with tls.mode Disabled."
@@ -101,7 +101,7 @@ func schemeWarning(c *state.Cluster, _ *state.Trial) string {
 	return ""
 }
 
-func caWarning(c *state.Cluster, t *state.Trial) string {
+func caWarning(c *state.Cluster, t *state.TrialCopy) string {
 	if !sourceUsesTLS(c) || c.TLS == nil {
 		return ""
 	}
@@ -114,7 +114,7 @@ func caWarning(c *state.Cluster, t *state.Trial) string {
 		certs.ClientSecretName(c.Object.Name) + ". To keep their files, issue its certificates from the source's CA."
 }
 
-func certificateNamesWarning(c *state.Cluster, t *state.Trial) string {
+func certificateNamesWarning(c *state.Cluster, t *state.TrialCopy) string {
 	carried, others := hostsMissingFromCertificate(c, t)
 	if len(carried)+len(others) == 0 {
 		return ""
@@ -123,7 +123,7 @@ func certificateNamesWarning(c *state.Cluster, t *state.Trial) string {
 		"clients will reach this cluster by one of these, add it to tls.extraSANs, and to a certificate that you issue."
 }
 
-func advertisedURLsWarning(c *state.Cluster, t *state.Trial) string {
+func advertisedURLsWarning(c *state.Cluster, t *state.TrialCopy) string {
 	carried := func(address string) bool { return certs.Carries(c.Object, hostOf(address)) }
 	if len(t.Advertised) == 0 || slices.ContainsFunc(t.Advertised, carried) {
 		return ""
@@ -133,7 +133,7 @@ func advertisedURLsWarning(c *state.Cluster, t *state.Trial) string {
 		"must be restarted after the takeover."
 }
 
-func leaseWarning(c *state.Cluster, t *state.Trial) string {
+func leaseWarning(c *state.Cluster, t *state.TrialCopy) string {
 	lease := time.Duration(t.ShortestLease) * time.Second
 	if lease == 0 || lease > max(c.MaxPause(), ExpectedWritePause(t)) {
 		return ""
@@ -142,7 +142,7 @@ func leaseWarning(c *state.Cluster, t *state.Trial) string {
 		"holder may give it up.", lease, ExpectedWritePause(t), c.MaxPause())
 }
 
-func quotaWarning(c *state.Cluster, t *state.Trial) string {
+func quotaWarning(c *state.Cluster, t *state.TrialCopy) string {
 	quota := sizing.WantedQuota(c)
 	used := state.Percent(t.Size, quota)
 	if quota >= t.Quota && used < sizing.HighPercent {
@@ -157,7 +157,7 @@ func quotaWarning(c *state.Cluster, t *state.Trial) string {
 }
 
 // describeObjectsByManagingTool groups objects into phrases such as "Service a, Service b (Helm release shop)".
-func describeObjectsByManagingTool(objects []state.ManagedObject) string {
+func describeObjectsByManagingTool(objects []state.ToolManagedObject) string {
 	var tools []string
 	managed := map[string][]string{}
 	for _, o := range objects {
@@ -172,7 +172,7 @@ func describeObjectsByManagingTool(objects []state.ManagedObject) string {
 	return strings.Join(tools, "; ")
 }
 
-func managedServicesWarning(c *state.Cluster, _ *state.Trial) string {
+func managedServicesWarning(c *state.Cluster, _ *state.TrialCopy) string {
 	services := SourceOf(c).Services
 	if len(services) == 0 {
 		return ""
@@ -183,7 +183,7 @@ func managedServicesWarning(c *state.Cluster, _ *state.Trial) string {
 		"it from reconciling the source until you have removed the source from it."
 }
 
-func objectsOwnedBySourceWarning(c *state.Cluster, _ *state.Trial) string {
+func objectsOwnedBySourceWarning(c *state.Cluster, _ *state.TrialCopy) string {
 	needs := SourceOf(c).Needs
 	if len(needs) == 0 {
 		return ""
@@ -193,7 +193,7 @@ func objectsOwnedBySourceWarning(c *state.Cluster, _ *state.Trial) string {
 		"copies of your own, or make sure that they are kept."
 }
 
-func notComparedWarning(c *state.Cluster, t *state.Trial) string {
+func notComparedWarning(c *state.Cluster, t *state.TrialCopy) string {
 	var gaps []string
 	if len(t.Advertised) > 0 && t.Quota == 0 { // a trial of an older release has neither
 		gaps = append(gaps, "the source's quota, because its metrics cannot be read")

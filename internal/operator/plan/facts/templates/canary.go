@@ -104,7 +104,7 @@ const refusalLag = 10 * time.Second
 
 // PodRefusal returns why Kubernetes refuses to create Pods; nil if it does not. Only the status remembers that.
 func PodRefusal(c *state.Cluster) *reasons.Problem {
-	if p := c.Remembered().PodRefusal; p != nil && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
+	if p := c.ReportedWaits().PodRefusal; p != nil && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
 		return p
 	}
 	return nil

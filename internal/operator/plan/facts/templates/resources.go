@@ -43,7 +43,7 @@ func WhyUnschedulable(c *state.Cluster, m state.Member) string {
 	switch node, known := c.Nodes[m.Pod.Node]; {
 	case m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Excluded:
 		return "its volume cannot be attached to any node that spec.podTemplate allows"
-	case m.IsSkewed():
+	case m.IsBlockedByMaxSkew():
 		return "since the scale-down, the required spread allows no node that can attach its volume"
 	case FitsNoNode(c, m):
 		return "no known node has the CPU and memory that the spec asks for"

@@ -13,7 +13,7 @@ import (
 // that can attach its volume allows that.
 func IsColocated(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
-	if v == nil || !v.PV.MustMove() || !v.PV.Move.Blocked {
+	if v == nil || !v.PV.MustChangeNode() || !v.PV.Move.Blocked {
 		return false
 	}
 	needsNewPod := len(member.Compare(c.Latch.Template, member.SpecTemplate(c)).Recreate) > 0

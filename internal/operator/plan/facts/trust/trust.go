@@ -11,7 +11,7 @@ func TrustsIssuer(t *state.TLS, p state.Pod, name state.CertificateName) bool {
 		return true // without TLS, no certificate is checked
 	}
 	a := t.CA(name.Side())
-	if !t.KnowsTrust(p) {
+	if !t.KnowsTrustedCAs(p) {
 		return true
 	}
 	for _, ca := range []*state.CA{&a.Signer, a.Next, a.Previous} {
@@ -28,17 +28,18 @@ func RejectsNewMembers(c *state.Cluster, m state.Member) bool {
 	if AwaitsTLSRestart(m) && c.VoterCount() == 1 {
 		return true
 	}
-	if c.TLS == nil || !c.TLS.Certificates[state.PeerCertificate].Accepted() || m.Pod == nil || !c.TLS.KnowsTrust(*m.Pod) {
+	if c.TLS == nil || !c.TLS.Certificates[state.PeerCertificate].Accepted() ||
+		m.Pod == nil || !c.TLS.KnowsTrustedCAs(*m.Pod) {
 		return false
 	}
 	return !TrustsIssuer(c.TLS, *m.Pod, state.PeerCertificate) ||
-		(ExpiredUntilCARotation(c, state.PeerCertificate) && c.TLS.HasOutdatedTrust(*m.Pod))
+		(ExpiredUntilCARotation(c, state.PeerCertificate) && c.TLS.HasOutdatedCABundle(*m.Pod))
 }
 
 // RejectsOperator reports whether the member rejects the operator's certificate until it restarts, so that only the
 // operator cannot reach it.
 func RejectsOperator(c *state.Cluster, m state.Member) bool {
-	return m.Health == state.Unknown && m.Pod != nil && c.TLS.HasOutdatedTrust(*m.Pod) &&
+	return m.Health == state.Unknown && m.Pod != nil && c.TLS.HasOutdatedCABundle(*m.Pod) &&
 		!TrustsIssuer(c.TLS, *m.Pod, state.OperatorCertificate)
 }
 

@@ -104,15 +104,15 @@ func WhyMinorChangeMustWait(c *state.Cluster) string {
 		return "a restore is about to replace the cluster"
 	case c.Learner() != nil:
 		return c.Learner().Name + " must be promoted or removed first"
-	case slices.ContainsFunc(c.Members, state.Member.IsSkewed):
+	case slices.ContainsFunc(c.Members, state.Member.IsBlockedByMaxSkew):
 		return "since the scale-down, the required spread would keep a member from restarting"
 	case len(c.Etcd.Alarms) > 0:
 		return fmt.Sprintf("etcd has raised the alarm %s", c.Etcd.Alarms[0].Type)
 	case c.VoterCount() != c.Replicas():
-		return state.SizeMismatch(c)
+		return state.DescribeSizeMismatch(c)
 	case !c.AllVotersHealthy():
-		return c.UnhealthyVoters()
-	case slices.ContainsFunc(c.Members, c.ExceedsSnapshotCount):
+		return c.DescribeUnhealthyVoters()
+	case slices.ContainsFunc(c.Members, c.ExceedsMaxSnapshotCount):
 		return "the members must restart with a lower snapshot count, so that they save raft snapshots"
 	case len(c.Etcd.ListsDiffer) > 0:
 		return "the member list of " + strings.Join(c.Etcd.ListsDiffer, " and ") + " differs from the cluster's"

@@ -41,7 +41,7 @@ func InUse(c *state.Cluster) []state.Volume {
 		list = append(list, *r.Volume)
 	}
 	return slices.DeleteFunc(append(list, WithoutRemovedMembers(c.Leftovers.Volumes)...), func(v state.Volume) bool {
-		return v.Retired || v.Terminating || v.Rebound() || v.NeverBound()
+		return v.Retired || v.Terminating || v.IsReboundToOtherPV() || v.NeverBound()
 	})
 }
 

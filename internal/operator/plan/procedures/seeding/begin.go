@@ -47,12 +47,12 @@ func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string
 	}
 	// Listing a survivor in confirmMissing must not allow its Pod to be treated as stopped.
 	confirmed = slices.DeleteFunc(slices.Clone(confirmed), func(name string) bool {
-		return !slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.Name == name })
+		return !slices.ContainsFunc(loss.Missing, func(m state.MissingVoter) bool { return m.Name == name })
 	})
 	slices.Sort(confirmed)
 	loss.DropLeasedKeys = c.Object.Spec.Recovery.DropsLeasedKeys()
 	w.Propose(planner.Creation, steps.BeginRecovery{Loss: loss, Confirmed: confirmed, Size: size, Version: version},
-		v1alpha1.ReasonRecovering, state.KindQuorumLoss.Traits().Words.Asked)
+		v1alpha1.ReasonRecovering, state.KindQuorumLoss.Properties().Words.Asked)
 }
 
 // PlanRestoreOrRecoveryStep plans a step of a restore or recovery. While a restore still fetches its data and the old

@@ -23,7 +23,7 @@ func KeepVolumeAttached(w *planner.Planner, r *state.Reseed) {
 	case h == nil && node != "" && nodes.AcceptsNewPods(c, node):
 		w.Ensure(steps.HoldVolume{Volume: r.Volume.Name, Node: node, Lock: needsDatabaseLock(c, r)})
 	case h == nil:
-	case !needsVolumeHolderPod(r) || !h.Holds(r.Volume) || (node != "" && node != h.Node):
+	case !needsVolumeHolderPod(r) || !h.KeepsAttached(r.Volume) || (node != "" && node != h.Node):
 		DeleteVolumeHolderPod(w)
 	}
 }
@@ -77,13 +77,13 @@ func MayStartWithDatabaseLocked(c *state.Cluster) bool {
 func holderPodDeletionTime(c *state.Cluster) time.Time {
 	for _, m := range c.Members {
 		switch p := m.Pod; {
-		case !c.Holder.Holds(m.Volume):
+		case !c.Holder.KeepsAttached(m.Volume):
 		case p == nil:
 			return c.Latch.Since.Add(nodes.FirstNodeTime)
 		case p.Running, p.Node == "" && p.Waiting != "", p.Node != "" && p.Node != c.Holder.Node:
 			return c.Now
 		default:
-			return p.AwaitedSince().Add(nodes.FirstNodeTime)
+			return p.ExpectedToRunSince().Add(nodes.FirstNodeTime)
 		}
 	}
 	return c.Now

@@ -26,7 +26,7 @@ import (
 func FillNewVolume(w *planner.Planner, r *state.Reseed) {
 	c := w.Cluster
 	in := launch.FirstMemberOfNewCluster(c, *r)
-	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
+	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.MessageParts()
 	switch s := r.SeedPod; {
 	case c.OperatorImage == "":
 		w.Report(reasons.Wait(words.Activity, "the operator does not know its own image").
@@ -64,15 +64,15 @@ func FillNewVolume(w *planner.Planner, r *state.Reseed) {
 // awaitOrReplaceCopyPod waits for the Pod that fills the new volume, or replaces that Pod if it has failed or is
 // outdated.
 func awaitOrReplaceCopyPod(w *planner.Planner, r *state.Reseed) {
-	c, words := w.Cluster, r.Words()
+	c, words := w.Cluster, r.MessageParts()
 	switch s := r.SeedPod; {
 	case s.Report != nil && s.Report.Minor != nil:
 		chooseVersionForBackup(w, r, *s.Report.Minor)
-	case r.Outgrown() > 0 && s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
+	case r.OversizedDatabaseBytes() > 0 && s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		RestartCopyPod(w, r, "its volume is being expanded")
-	case r.Outgrown() > 0: // space.GrowVolumes does that
+	case r.OversizedDatabaseBytes() > 0: // space.GrowVolumes does that
 		w.Report(reasons.Wait(words.Activity, "the new volume must be expanded for a database of "+
-			state.FormatBytes(r.Outgrown())).Blocking(planner.Everything))
+			state.FormatBytes(r.OversizedDatabaseBytes())).Blocking(planner.Everything))
 	case s.Finished && c.Now.Before(s.Created.Add(quorumloss.HelperRetry)):
 		w.WakeAfter(s.Created.Add(quorumloss.HelperRetry).Sub(c.Now))
 		w.Report(reasons.Wait(words.Activity, describeCopyPodFailure(r)+", and will be retried in a minute").
@@ -98,7 +98,7 @@ func chooseVersionForBackup(w *planner.Planner, r *state.Reseed, minor string) {
 		why = "the backup is from etcd " + minor
 	}
 	w.Propose(planner.Creation, steps.ChooseRestoreVersion{Version: versions.ForBackup(w.Cluster, minor)},
-		r.Words().Activity, "spec.version is not set, and "+why)
+		r.MessageParts().Activity, "spec.version is not set, and "+why)
 }
 
 // reportCopyPodProgress says why the Pod that fills the new volume has not finished yet.
@@ -115,7 +115,7 @@ func reportCopyPodProgress(w *planner.Planner, r *state.Reseed) {
 			Do(fixOrCancelAdvice(w.Cluster, r)).Within(quorumloss.HelperRetry).Blocking(planner.Everything).Brief())
 	case r.Kind() == state.KindRestore && copyPodStartsNormally(w.Cluster, r):
 		w.WakeAfter(s.Created.Add(quorumloss.UsualStartTime).Sub(w.Cluster.Now))
-		w.Report(reasons.Wait(r.Words().Activity, "Pod "+s.Pod+" is about to "+r.Words().Fill).About(s.Pod).
+		w.Report(reasons.Wait(r.MessageParts().Activity, "Pod "+s.Pod+" is about to "+r.MessageParts().Fill).About(s.Pod).
 			Blocking(planner.Everything))
 	default:
 		reportCopyPodWait(w, r)
@@ -153,13 +153,13 @@ func describeVolumeContent(r *state.Reseed) string {
 func DescribeNewClusterData(r *state.Reseed) string {
 	switch s := r.SeedPod; {
 	case r.Empty():
-		return r.Words().Asked
+		return r.MessageParts().Asked
 	case s != nil && s.Report != nil && s.Report.Empty:
 		return describeMissingBackup(r)
 	case r.Restore != nil && r.Restore.Asked.StartsIfEmpty() && (s == nil || s.Report == nil):
 		return "the new volume is ready"
 	default:
-		return r.Words().Filled
+		return r.MessageParts().Filled
 	}
 }
 
@@ -172,7 +172,7 @@ func describeMissingBackup(r *state.Reseed) string {
 func reportRefusedRestore(w *planner.Planner, s *state.SeedPod) {
 	c := w.Cluster
 	do := reasons.RetryAfterOutsideFix.With(c.Object.Namespace, s.Pod)
-	if s.Fallback != nil && !c.Etcd.Serving && state.SelectsByRevision(c.Object.Spec.Restore) {
+	if s.Fallback != nil && !c.Etcd.Serving && state.RestoreSelectsByRevision(c.Object.Spec.Restore) {
 		do = do.And(reasons.RestoreFallback.With(
 			jobs.RetargetCommand(c.Object, metadata.FormatID(c.Latch.ClusterID), *s.Fallback)))
 	}
@@ -212,7 +212,7 @@ func reportFailedCopy(w *planner.Planner, r *state.Reseed) {
 
 // reportCopyPodWait says what the Pod that fills the new volume is waiting for, and what an administrator can do.
 func reportCopyPodWait(w *planner.Planner, r *state.Reseed) {
-	s, words := r.SeedPod, r.Words()
+	s, words := r.SeedPod, r.MessageParts()
 	cannot := "Pod " + s.Pod + " cannot " + words.Fill + " yet: "
 	about := reasons.Wait(words.Activity, "Pod "+s.Pod+" is about to "+words.Fill).About(s.Pod).
 		Blocking(planner.Everything)
@@ -257,7 +257,7 @@ func fixOrCancelAdvice(c *state.Cluster, r *state.Reseed) reasons.Action {
 
 // describeCopyPodFailure says why a Pod that its kubelet does not start again has not brought the data.
 func describeCopyPodFailure(r *state.Reseed) string {
-	return "Pod " + r.SeedPod.Pod + " failed to " + r.Words().Fill + " (" +
+	return "Pod " + r.SeedPod.Pod + " failed to " + r.MessageParts().Fill + " (" +
 		state.Truncate(r.SeedPod.Waiting, state.MaxQuoted) + ")"
 }
 
@@ -266,7 +266,7 @@ func RestartCopyPod(w *planner.Planner, r *state.Reseed, why string) {
 	if !r.SeedPod.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})
 	}
-	w.Report(reasons.Wait(r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why).
+	w.Report(reasons.Wait(r.MessageParts().Activity, "the "+r.MessageParts().Name+" is restarting because "+why).
 		Blocking(planner.Everything))
 }
 
@@ -274,7 +274,7 @@ func RestartCopyPod(w *planner.Planner, r *state.Reseed, why string) {
 // record (the latch) still belongs to the old cluster, and the volume was created for this record, so it only holds a
 // copy of the source.
 func CancelRestoreOrRecovery(w *planner.Planner, r *state.Reseed) {
-	activity, why := r.Words().Activity, r.Words().Edited
+	activity, why := r.MessageParts().Activity, r.MessageParts().Edited
 	if r.SeedPod != nil && !r.SeedPod.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})
 	}
@@ -282,7 +282,8 @@ func CancelRestoreOrRecovery(w *planner.Planner, r *state.Reseed) {
 	case r.Volume != nil && !r.Volume.Terminating:
 		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil, r.SeedPod != nil:
-		w.Report(reasons.Wait(activity, "the "+r.Words().Name+" is being canceled because "+why).Blocking(planner.Everything))
+		w.Report(reasons.Wait(activity, "the "+r.MessageParts().Name+" is being canceled because "+why).
+			Blocking(planner.Everything))
 	default:
 		w.Propose(planner.Creation, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity, why)
 	}

@@ -18,7 +18,7 @@ import (
 // HandleAlarms blocks membership changes while etcd has an alarm other than a full quota.
 func HandleAlarms(w *planner.Planner) {
 	for _, a := range w.Cluster.Etcd.Alarms {
-		switch means := a.Means(); {
+		switch means := a.Meaning(); {
 		case means.Fence:
 			// Invariant: the alarm with which a takeover stops all writes (the fence) is never disarmed here. The cluster that
 			// set the alarm may already serve this data.
@@ -79,7 +79,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 	default:
 		w.Report(reasons.DataDiffers.About(a.Member).Do(corruptionAdvice(c)))
 		w.Report(unsettled.Then(fmt.Sprintf("The hashes of %d of %d voters agree, which does not show whose data is wrong",
-			c.CountAgreeingVoters(), c.VoterCount())))
+			c.CountVotersWithSameHash(), c.VoterCount())))
 	}
 }
 
@@ -88,7 +88,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 // nothing.
 func alarmConcernsRecoveredData(c *state.Cluster, a state.Alarm) bool {
 	return slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
-		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || (a.ID == 0 && c.CountAgreeingVoters() == c.VoterCount()))
+		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || (a.ID == 0 && c.CountVotersWithSameHash() == c.VoterCount()))
 	})
 }
 
@@ -100,13 +100,13 @@ func canDisarmCorruptionAlarm(c *state.Cluster, a state.Alarm) bool {
 		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && health.MajorityHasSameData(c)
 	}
 	voters := c.Voters()
-	return c.Etcd.Listed && len(voters) > 1 && c.CountAgreeingVoters() == len(voters) && !state.RevisionsDiffer(voters)
+	return c.Etcd.Listed && len(voters) > 1 && c.CountVotersWithSameHash() == len(voters) && !state.RevisionsDiffer(voters)
 }
 
 // corruptionAdvice is the advice for when no majority shows whose data is correct. The operator replaces no member in
 // that state, so the user has to run etcdctl. New members get the data of the members that remain.
 func corruptionAdvice(c *state.Cluster) reasons.Action {
-	if c.CountAgreeingVoters() == c.VoterCount() && !state.RevisionsDiffer(c.Voters()) {
+	if c.CountVotersWithSameHash() == c.VoterCount() && !state.RevisionsDiffer(c.Voters()) {
 		return reasons.DisarmAlarm
 	}
 	gone := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return health.WhyDataLost(c, m) == "" })

@@ -37,16 +37,16 @@ func CompareData(w *planner.Planner) {
 		// Once the corruption alarm is raised, the data is recorded as compared. An administrator may disarm the alarm to
 		// accept the data, and a new comparison would raise the alarm again.
 		procedures.RecordHashCheckDone(w, c.Voters())
-	case len(hashed) > 1 && c.CountAgreeingVoters() < len(hashed):
+	case len(hashed) > 1 && c.CountVotersWithSameHash() < len(hashed):
 		raiseAlarmOrReportDifference(w, onlyMemberWithDifferentData(c, hashed))
-	case len(hashed) == 0 && c.Remembered().HashesDiffer && c.VoterCount() > 1: // until new hashes disprove it
+	case len(hashed) == 0 && c.ReportedWaits().HashesDiffer && c.VoterCount() > 1: // until new hashes disprove it
 		reportDataDifference(w)
 		w.WakeAfter(comparisonPoll)
 	case len(hashed) == 0 && c.Etcd.DifferenceSuspected: // hashing a large database can take minutes
 		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, "the members have different writes at the same revision").
 			About(reasons.Corruption).Then("The operator is comparing their data" + comparisonFailureSuffix(c)))
 		w.WakeAfter(comparisonPoll)
-	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
+	case len(c.VotersAwaitingHashCheck()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
 	case len(passed) > 0:
 		procedures.RecordHashCheckDone(w, passed)
 	case c.Etcd.ComparisonErr != "":
@@ -75,7 +75,7 @@ func raiseAlarmOrReportDifference(w *planner.Planner, dissenter uint64) {
 	kept := slices.DeleteFunc(slices.Clone(c.Leftovers.Volumes), func(v state.Volume) bool { return !v.Diverged })
 	repairs := m != nil &&
 		(health.ReplacementRequested(c, *m) || (health.IsReplaceable(c, *m) && !c.Ephemeral() && len(kept) < maxKeptVolumes))
-	if !repairs && len(c.Uncompared()) == 0 {
+	if !repairs && len(c.VotersAwaitingHashCheck()) == 0 {
 		reportDataDifference(w)
 		return
 	}
@@ -101,7 +101,7 @@ func HoldChangesOnDifference(w *planner.Planner) {
 // the operator calls a member corrupt only if a majority of the voters agree on other data, and the member has no
 // revision that they lack: otherwise it may hold the only copy of acknowledged writes.
 func onlyMemberWithDifferentData(c *state.Cluster, hashed []state.Member) uint64 {
-	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.MatchesMajority)
+	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.HashMatchesMajority)
 	if len(dissenters) != 1 {
 		return 0
 	}

@@ -23,7 +23,7 @@ func HandleStaleVoters(w *planner.Planner) {
 	// If a member with an outdated list of voters was removed by hand, its ID stays in the record until its volume is
 	// marked as belonging to a removed member.
 	ids := slices.DeleteFunc(slices.Clone(c.Latch.StaleVoters), func(id uint64) bool {
-		return c.MemberByID(id) != nil || !c.HasTraceOf(id)
+		return c.MemberByID(id) != nil || !c.HasTraceOfMember(id)
 	})
 	stale := c.MembersWith(state.Member.HasStaleVoters)
 	for _, m := range stale {

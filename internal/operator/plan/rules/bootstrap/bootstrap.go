@@ -86,7 +86,7 @@ func startFirstMembers(w *planner.Planner) {
 		switch {
 		case m.Pod != nil:
 			procedures.FixStoppedPod(w, m, v1alpha1.ReasonBootstrapping)
-		case c.SlotHeld(m.Slot):
+		case c.FormerPodHoldsOrdinal(m.Slot):
 		case launch.WhyCannotStart(c, m) != "":
 			w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+launch.WhyCannotStart(c, m)).Of(m.Name))
 		default:
@@ -118,7 +118,7 @@ func isBootstrapRetryDelayed(c *state.Cluster) bool {
 func hasReachedFirstQuorum(c *state.Cluster) bool {
 	sealed := 0
 	for _, m := range c.Members {
-		if m.Sealed() && m.Listed {
+		if m.IsBarredFromEmptyStart() && m.Listed {
 			sealed++
 		}
 	}
@@ -136,7 +136,7 @@ func whyBootstrapFailed(c *state.Cluster) string {
 	var gone, waiting []string
 	for _, m := range c.Members {
 		switch {
-		case (m.Launched && health.DataMissing(c, m)) || m.Wiped():
+		case (m.Launched && health.DataMissing(c, m)) || m.FoundVolumeWiped():
 			gone = append(gone, m.Name)
 		case volumes.WhyPVCOutdated(c, m.Name, m.Volume) != "":
 			waiting = append(waiting, m.Name)
@@ -164,7 +164,8 @@ func cleanUpFailedBootstraps(w *planner.Planner) {
 		}
 	}
 	for _, v := range c.Leftovers.Volumes {
-		if v.Generation < c.Latch.Generation && !v.Rebound() && !v.Terminating && !c.SlotHeld(v.Slot) {
+		if v.Generation < c.Latch.Generation && !v.IsReboundToOtherPV() && !v.Terminating &&
+			!c.FormerPodHoldsOrdinal(v.Slot) {
 			w.Propose(planner.Creation, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonBootstrapping,
 				"it belongs to a failed bootstrap")
 		}
@@ -174,13 +175,14 @@ func cleanUpFailedBootstraps(w *planner.Planner) {
 func reportStartingMembers(w *planner.Planner) {
 	var waiting []state.Member
 	for _, m := range w.Cluster.Members {
-		if !m.Sealed() || m.Health == state.Unhealthy {
+		if !m.IsBarredFromEmptyStart() || m.Health == state.Unhealthy {
 			m.Reason = cmp.Or(m.Reason, "has not started yet")
 			waiting = append(waiting, m)
 		}
 	}
 	p := reasons.Wait(v1alpha1.ReasonBootstrapping,
-		"the members are starting for the first time: "+cmp.Or(state.Summarize(waiting), "a quorum is not confirmed yet"))
+		"the members are starting for the first time: "+
+			cmp.Or(state.SummarizeMemberProblems(waiting), "a quorum is not confirmed yet"))
 	if allLackLeader(w.Cluster) {
 		p = p.Then("All of them run without a leader, which usually means that DNS or port 2380 between them does not work")
 	}

@@ -29,7 +29,7 @@ func recreateBootstrapRecord(w *planner.Planner) {
 		o := health.BootstrapOriginOf(m)
 		origins[o] = true
 		latch := bootstrapRecordFor(c, o, version)
-		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
+		formed = formed || m.IsRecordedAsStarted() || !slices.ContainsFunc(
 			records.LatchMembers(withOriginalNamespace(c), latch),
 			func(in state.Incarnation) bool { return in.MemberID == m.ID })
 	}

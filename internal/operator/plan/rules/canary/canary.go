@@ -93,7 +93,7 @@ func updateLastWorkingTemplate(w *planner.Planner) bool {
 		if canaries := c.Latch.Canaries; canaries.Has(m.Name) && canaries.Since.After(since) {
 			since = canaries.Since // a resize does not interrupt its readiness
 		}
-		switch at, proven := since.Add(c.MinReady()), templates.TemplateVerifiedBy(c, m); {
+		switch at, proven := since.Add(c.MinReadyDuration()), templates.TemplateVerifiedBy(c, m); {
 		case proven == c.Latch.Template:
 		case at.After(c.Now):
 			w.WaitUntil(at)

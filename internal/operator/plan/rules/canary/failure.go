@@ -116,7 +116,7 @@ func isDownBecauseOfNodeOrVolume(c *state.Cluster, m state.Member) bool {
 			return true
 		}
 	}
-	return m.Wiped() || m.Rebound() || health.LossOfStorage(c, m).Why != ""
+	return m.FoundVolumeWiped() || m.IsReboundToOtherPV() || health.LossOfStorage(c, m).Why != ""
 }
 
 // isAboutToGetNewTemplate reports whether the member's Pod is about to be recreated with the spec's new template, so
@@ -167,7 +167,7 @@ func helperPodStartFailure(c *state.Cluster) *startFailure {
 		f = cmp.Or(f, toStartFailure(c, i.Problem, i.Created, i.Uncreated, i.Waiting))
 	}
 	switch r := c.ActiveReseed(); {
-	case r == nil && c.Etcd.Serving, r != nil && r.Seeded():
+	case r == nil && c.Etcd.Serving, r != nil && r.HasDataOnNewVolume():
 	case r == nil || r.SeedPod == nil:
 		f = cmp.Or(f, podCreationFailure(c))
 	case r.SeedPod.Failure != "" && !r.SeedPod.Refused &&

@@ -44,7 +44,7 @@ func membersAwaitingSpecEditInOutage(c *state.Cluster) []string {
 		return m.Health == state.Unhealthy && !isDownBecauseOfNodeOrVolume(c, m)
 	}))
 	if r := c.ActiveReseed(); r == nil ||
-		(!r.Seeded() && (r.SeedPod == nil || (r.SeedPod.Finished && r.SeedPod.Report == nil))) {
+		(!r.HasDataOnNewVolume() && (r.SeedPod == nil || (r.SeedPod.Finished && r.SeedPod.Report == nil))) {
 		names = append(names, state.NewCluster)
 	}
 	return slices.DeleteFunc(names, canaries.Has)
@@ -60,7 +60,7 @@ func majorityMayStillBeStarting(c *state.Cluster) bool {
 			(m.Pod == nil || m.Pod.Ready || recent(m.Pod.Created) || recent(m.Pod.NotReadySince))
 	})
 	recovering := slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
-		return r == c.ActiveReseed() || (r.Switched(c.Latch) && !r.Finished)
+		return r == c.ActiveReseed() || (r.HasReplacedOldCluster(c.Latch) && !r.Finished)
 	})
 	// Without a quorum, a member whose Pod and PVC are gone is known only from the list of started members in the
 	// bootstrap ConfigMap. One member in that list may have been a learner.

@@ -49,7 +49,7 @@ func explainAntiAffinityConflict(w *planner.Planner, p reasons.Problem, m state.
 func explainWaitForNewNode(w *planner.Planner, p reasons.Problem, colocated state.Member) reasons.Problem {
 	c, m := w.Cluster, colocated
 	lacksNode := func(m state.Member) bool {
-		return c.PlaceholderOf(m.Name) != nil && !c.HoldsRoom(c.PlaceholderOf(m.Name))
+		return c.PlaceholderOf(m.Name) != nil && !c.PlaceholderReservesNode(c.PlaceholderOf(m.Name))
 	}
 	if i := slices.IndexFunc(c.Members, lacksNode); i >= 0 {
 		m = c.Members[i]

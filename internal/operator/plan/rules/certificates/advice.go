@@ -56,7 +56,7 @@ func whyCannotRestartAllPods(c *state.Cluster) string {
 		case unusable:
 			return "an object that " + m.Name + " needs cannot be read"
 		case m.Pod == nil:
-		case m.Volume.Retired || m.Volume.Rebound():
+		case m.Volume.Retired || m.Volume.IsReboundToOtherPV():
 			return "the PVC " + m.Volume.Name + " no longer belongs to " + m.Name
 		case nodes.IsCordoned(c, m) && !c.CanAttachElsewhere(m.Volume, m.Pod.Node):
 			return "node " + m.Pod.Node + " of " + m.Name + " is cordoned"

@@ -211,9 +211,9 @@ func refreshCertificatesInPods(w *planner.Planner) {
 		if m.Pod.Certificates != revision {
 			w.Ensure(steps.RefreshCertificates{Member: m.Name, PodUID: m.Pod.UID, Revision: revision})
 		}
-		if m.Pod.Ready && !t.ServesCurrent(m) && !metadata.PlainURL(m.Pod.PeerURL) {
+		if m.Pod.Ready && !t.ServesCurrentCertificates(m) && !metadata.PlainURL(m.Pod.PeerURL) {
 			reached = reached || m.Probe.Answered
-			if t.ServesFormer(m) {
+			if t.ServesOutdatedCertificate(m) {
 				waiting = append(waiting, m.Name)
 			}
 		}

@@ -159,7 +159,7 @@ func dropPreviousCA(w *planner.Planner, side state.Side, a state.CAState) {
 	c := w.Cluster
 	waiting := secretsIssuedByOtherCA(c, side, a)
 	for _, m := range c.Members {
-		if m.Pod != nil && !c.TLS.ServesCurrent(m) {
+		if m.Pod != nil && !c.TLS.ServesCurrentCertificates(m) {
 			waiting = append(waiting, m.Name)
 		}
 	}

@@ -30,7 +30,7 @@ func RestartUntrusting(w *planner.Planner) {
 			switch {
 			case m.Pod == nil || m.Pod.Terminating || launch.WhyCannotStart(c, m) != "" ||
 				c.TLS.PodTrusts(*m.Pod, side, a.Signer):
-			case !m.Pod.HasCertificates(), c.Etcd.Serving && !c.TLS.KnowsTrust(*m.Pod):
+			case !m.Pod.HasCertificates(), c.Etcd.Serving && !c.TLS.KnowsTrustedCAs(*m.Pod):
 			case (c.Etcd.Serving || (health.MajorityReady(c) && anyMemberServesOldCertificate(c))) &&
 				(side == state.PeerSide || m.Health != state.Unknown || !areOtherVotersReady(c, m)):
 			default:
@@ -47,7 +47,7 @@ func RestartUntrusting(w *planner.Planner) {
 // kubelet delivers the new one within two minutes.
 func anyMemberServesOldCertificate(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !c.TLS.ServesCurrent(m)
+		return m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !c.TLS.ServesCurrentCertificates(m)
 	})
 }
 

@@ -17,8 +17,8 @@ import (
 )
 
 // ReportNoProgress is the fallback for all other rules: a cluster that is not as specified and has stopped making
-// progress needs an administrator, even when no known cause matches. It only reports. state.Cluster.Milestones defines
-// progress.
+// progress needs an administrator, even when no known cause matches. It only reports. state.Cluster.ProgressMilestones
+// defines progress.
 func ReportNoProgress(w *planner.Planner) {
 	c := w.Cluster
 	what := describeUnfinishedWork(w)
@@ -40,7 +40,7 @@ func describeUnfinishedWork(w *planner.Planner) string {
 	c, blockers := w.Cluster, w.Blockers()
 	unhealthy := ""
 	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
-		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd is not responding")
+		unhealthy = cmp.Or(c.DescribeUnhealthyVoters(), "etcd is not responding")
 	}
 	switch {
 	case w.WaitsFor(v1alpha1.ReasonDeleting), w.WaitsFor(v1alpha1.ReasonRolledBack):
@@ -62,7 +62,7 @@ func progressDeadline(w *planner.Planner) time.Time {
 	c := w.Cluster
 	inGrace := func(cause state.StallCause) bool { return !cause.Due }
 	patience := reasons.NoProgressAfter
-	switch last := c.Remembered(); {
+	switch last := c.ReportedWaits(); {
 	case !last.NoProgressSince.IsZero():
 		return c.Progressed.Add(patience)
 	case isFillingNewVolume(c):

@@ -181,7 +181,7 @@ func UnmanagedMember(w *planner.Planner) {
 		// The problem's subject stores these members in the status, so that they are still known when no member answers
 		// anymore.
 		w.Report(reasons.Wait(v1alpha1.ReasonUnmanagedMember, "voters that were added by hand count toward the quorum, "+
-			"which etcd has lost: "+state.Abbreviate(list)).About(state.EncodeUnmanaged(c.Etcd.Unmanaged)).
+			"which etcd has lost: "+state.Abbreviate(list)).About(state.EncodeUnmanagedMembers(c.Etcd.Unmanaged)).
 			Do(health.OutvotedAdvice(c)).Brief().Blocking(planner.Membership | planner.Cleanup))
 		return
 	}
@@ -232,9 +232,10 @@ func NoMajority(w *planner.Planner) {
 		w.Forbid(planner.Membership | planner.Cleanup) // the alarm's rule gives the advice
 		return
 	case c.Etcd.Serving:
-		p = reasons.Wait(v1alpha1.ReasonMemberUnhealthy, "too few voters are healthy for a change: "+c.UnhealthyVoters())
+		p = reasons.Wait(v1alpha1.ReasonMemberUnhealthy,
+			"too few voters are healthy for a change: "+c.DescribeUnhealthyVoters())
 	default:
-		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "the cluster has no quorum: "+cmp.Or(c.UnhealthyVoters(),
+		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "the cluster has no quorum: "+cmp.Or(c.DescribeUnhealthyVoters(),
 			"etcd is not responding"))
 	}
 	w.Report(p.Blocking(planner.Membership | planner.Cleanup))

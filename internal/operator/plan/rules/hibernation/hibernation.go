@@ -143,9 +143,9 @@ func problemPreventingStop(c *state.Cluster, m state.Member) *reasons.Problem {
 		return because("its PVC "+v.Name+" is being deleted and would disappear with its Pod", wakeClusterAdvice(c, m))
 	case v.WhyUnusable() != "":
 		return because("only its Pod holds the data: "+v.WhyUnusable(), wakeClusterAdvice(c, m))
-	case v.Retired, v.Rebound():
+	case v.Retired, v.IsReboundToOtherPV():
 		return because("its PVC "+v.Name+" no longer belongs to it", wakeClusterAdvice(c, m))
-	case c.Etcd.Listed && m.Pod.Running && !m.Sealed():
+	case c.Etcd.Listed && m.Pod.Running && !m.IsBarredFromEmptyStart():
 		return because("it has just started", reasons.NoAction)
 	default:
 		return nil
@@ -173,7 +173,7 @@ func reportHibernated(w *planner.Planner) {
 		w.Signals.Hibernated = "no Pods are running, and not all volumes are left"
 		w.Report(lostVolumesProblem(c, lost, all))
 	case c.VoterCount() != c.Replicas():
-		w.Signals.Hibernated += ": " + state.SizeMismatch(c)
+		w.Signals.Hibernated += ": " + state.DescribeSizeMismatch(c)
 	}
 }
 

@@ -23,7 +23,7 @@ func CheckForeignAliases(c *state.Cluster, report planner.Reporter) {
 				Do(reasons.StopSourceBehindAlias.With(cmp.Or(a.StopOthers, "delete its Pods or endpoints"))))
 		case a.Switch != "" && !aliases.MayRouteToMembers(c, a):
 			p := reasons.AliasNotSwitched.About(a.Name).Do(reasons.RemoveOrSwitchAlias.With(a.Switch))
-			if c.TookOver() { // the source has stopped, so the alias's clients fail
+			if c.TookOverExternalEtcd() { // the source has stopped, so the alias's clients fail
 				p = p.Within(0)
 			}
 			report(p)

@@ -54,7 +54,7 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 		if !traffic.WithdrawnForRemoval(m) { // FinishDrains knows whether the removal is still due
 			updateVoterLabels(w, m)
 		}
-		if isConfirmedRunningWithData(c, m) && !m.Sealed() {
+		if isConfirmedRunningWithData(c, m) && !m.IsBarredFromEmptyStart() {
 			w.Ensure(steps.Seal{
 				Member: m.Name, Incarnation: launch.Incarnation(c, m), PodUID: m.Pod.UID, Volume: m.VolumeName(),
 				Restarts: m.Pod.Restarts,
@@ -103,12 +103,12 @@ func operatorOwnedAliases(c *state.Cluster) []state.Alias {
 // (sealed). That needs proof that it runs with its data: etcd lists its client URLs, and it answers with its own ID. A
 // member that never ran must not be sealed, because it could then never start.
 func isConfirmedRunningWithData(c *state.Cluster, m state.Member) bool {
-	return m.Listed && m.Started && m.Pod != nil && !m.Pod.Terminating && c.Answers(m)
+	return m.Listed && m.Started && m.Pod != nil && !m.Pod.Terminating && c.RespondsAsItself(m)
 }
 
 func recordedNodeOrPVOutdated(m state.Member) bool {
 	v := m.Volume
-	if m.Pod.Node == "" || v.PersistentVolume == "" || v.Rebound() {
+	if m.Pod.Node == "" || v.PersistentVolume == "" || v.IsReboundToOtherPV() {
 		return false
 	}
 	return v.RecordedPersistentVolume == "" || v.Node != m.Pod.Node

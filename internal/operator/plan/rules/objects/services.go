@@ -67,7 +67,7 @@ func isNextToLeaveInScaleDown(c *state.Cluster, m state.Member) bool {
 
 // clientRoutingLabelValue returns the value of the Pod label that says whether the Services may send clients to the
 // member. The label is never removed, because a Service may still select by it.
-func clientRoutingLabelValue(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
+func clientRoutingLabelValue(c *state.Cluster, m state.Member, avoid []state.Member) state.ClientTrafficLabel {
 	switch avoided := traffic.ContainsMember(avoid, m); {
 	case avoided && neverHadClients(m):
 		return ""
@@ -116,7 +116,7 @@ func updateVoterLabels(w *planner.Planner, m state.Member) {
 		if p.Voter && !p.Withdrawn && p.Running {
 			w.Ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID})
 		}
-	case p.Withdrawn, m.Listed && !m.Learner && m.Sealed() && !p.Voter:
+	case p.Withdrawn, m.Listed && !m.Learner && m.IsBarredFromEmptyStart() && !p.Voter:
 		w.Ensure(steps.MarkVoter{Member: m.Name, PodUID: p.UID})
 	}
 }

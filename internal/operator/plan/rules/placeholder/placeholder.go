@@ -90,7 +90,7 @@ func placeholdersForAntiAffinity(c *state.Cluster) (wanted []placeholderAlternat
 	if !templates.RolloutAwaitsNewNodes(c) || templates.VoterRequestingNode(c) != nil {
 		return nil
 	}
-	moving := c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.PV.MustMove() })
+	moving := c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.PV.MustChangeNode() })
 	// Invariant: the placeholders preempt applications only when the rollout would, because existing nodes fit all voters.
 	preempts := !slices.ContainsFunc(moving, func(m state.Member) bool { return templates.NeedsNewNode(c, m) })
 	for _, m := range moving {
@@ -119,11 +119,11 @@ func reconcilePlaceholderPod(w *planner.Planner, list placeholderAlternatives) {
 	current := slices.IndexFunc(list, func(r state.PlaceholderRequest) bool {
 		other := r
 		other.Preempts = !r.Preempts // which no longer matters once it has a node
-		return hashOf(r) == p.Hash || (c.HoldsRoom(p) && hashOf(other) == p.Hash)
+		return hashOf(r) == p.Hash || (c.PlaceholderReservesNode(p) && hashOf(other) == p.Hash)
 	})
 	next := list[(current+1)%len(list)]
 	switch age := c.Now.Sub(p.Created); {
-	case p.Terminating, current >= 0 && c.HoldsRoom(p):
+	case p.Terminating, current >= 0 && c.PlaceholderReservesNode(p):
 	// With the members' tolerations, the scheduler may put each new placeholder on the same node that is down or cordoned.
 	case (p.Finished || p.Node != "") && age.Abs() < nodes.AdmissionPause:
 		w.WakeAfter(nodes.AdmissionPause - age)

@@ -24,8 +24,8 @@ func CheckMajorityOnOneNode(c *state.Cluster, report planner.Reporter) {
 		return
 	}
 	m := slices.MinFunc(movable, func(a, b state.Member) int { return drift.CompareLeaderLast(c, a, b) })
-	report(reasons.MajorityColocated.With("node " + c.CrowdedNode() + " runs a majority of the members, so its failure " +
-		"would break quorum").About(c.CrowdedNode()).
+	report(reasons.MajorityColocated.With("node " + c.NodeWithVoterMajority() +
+		" runs a majority of the members, so its failure would break quorum").About(c.NodeWithVoterMajority()).
 		Do(reasons.RestartToSpread.With(c.Spare, m.Name, c.Object.Namespace, m.Name)))
 }
 
@@ -33,7 +33,7 @@ func CheckMajorityOnOneNode(c *state.Cluster, report planner.Reporter) {
 // CheckMajorityOnOneNode). The user decides what to do: a relocation copies all data, and only the scheduler knows
 // where the new member would run. While the operator is busy, only status.quorum shows it.
 func CheckTopologySpread(c *state.Cluster, report planner.Reporter) {
-	node, zone := c.CrowdedNode(), c.CrowdedZone()
+	node, zone := c.NodeWithVoterMajority(), c.AvoidableMajorityZone()
 	if (node == "" && zone == "") || len(c.Movable) > 0 || !c.AllVotersHealthy() {
 		return
 	}

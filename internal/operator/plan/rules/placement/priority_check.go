@@ -16,7 +16,8 @@ func CheckWithheldPriorityClass(c *state.Cluster, report planner.Reporter) {
 	for _, m := range c.Members {
 		ownPod := (m.Pod == nil || m.Pod.ClassHeld) && member.HeldClass(member.ClusterFor(c, m.Name), m.Name) != nil
 		p := c.PlaceholderOf(m.Name)
-		forRollout := p != nil && !c.HoldsRoom(p) && m.Health == state.Healthy && member.MayOutrank(c, state.Replacement)
+		forRollout := p != nil && !c.PlaceholderReservesNode(p) && m.Health == state.Healthy &&
+			member.MayOutrank(c, state.Replacement)
 		if ownPod || forRollout {
 			report(reasons.PriorityClassHeld.Problem().Of(m.Name))
 		}

@@ -25,7 +25,7 @@ func CheckGivenUpWrites(c *state.Cluster, report planner.Reporter) {
 func describeGivenUpWrites(c *state.Cluster) string {
 	i := slices.IndexFunc(c.Reseeds, func(r *state.Reseed) bool {
 		consent := c.Object.Spec.Recovery
-		return consent != nil && consent.QuorumLossID == r.Loss.ID && r.Switched(c.Latch)
+		return consent != nil && consent.QuorumLossID == r.Loss.ID && r.HasReplacedOldCluster(c.Latch)
 	})
 	if i < 0 {
 		return ""
@@ -64,7 +64,7 @@ func describeDataLocation(s state.DataSource) string {
 func CheckUnusedRestoredPVCs(c *state.Cluster, report planner.Reporter) {
 	var kept []string
 	for _, v := range c.Leftovers.Volumes {
-		if v.Rebound() && v.Retired && !v.Terminating {
+		if v.IsReboundToOtherPV() && v.Retired && !v.Terminating {
 			kept = append(kept, v.Name)
 		}
 	}

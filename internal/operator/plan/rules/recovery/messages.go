@@ -42,7 +42,7 @@ func chooseSourceAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action 
 		return do
 	}
 	do := reasons.RepairOrChooseSource
-	if slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode }) {
+	if slices.ContainsFunc(loss.Missing, func(m state.MissingVoter) bool { return m.NoNode }) {
 		do = reasons.BringNodeBackOrChooseSource
 	}
 	return do.With(c.Object.Name, c.Object.Namespace)

@@ -52,7 +52,7 @@ func HandleReboundVolumes(w *planner.Planner) {
 // volume is kept.
 func deletePodsOnRestoredVolumes(w *planner.Planner) {
 	const why = "spec.recovery approves it, and its volume is kept"
-	for _, m := range w.Cluster.MembersWith(state.Member.Rebound) {
+	for _, m := range w.Cluster.MembersWith(state.Member.IsReboundToOtherPV) {
 		if m.Pod == nil || m.Pod.Terminating {
 			continue
 		}
@@ -107,7 +107,7 @@ func namesOfMembersOnRestoredVolumes(loss state.QuorumLoss) []string {
 func isRecoveryApproved(c *state.Cluster, loss state.QuorumLoss) bool {
 	consent := c.Object.Spec.Recovery
 	return consent != nil && consent.QuorumLossID == loss.ID &&
-		!slices.ContainsFunc(loss.Missing, func(m state.Missing) bool {
+		!slices.ContainsFunc(loss.Missing, func(m state.MissingVoter) bool {
 			return !m.NodeDown && !slices.Contains(consent.ConfirmMissing, m.Name)
 		}) &&
 		!slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.Loss.ID == loss.ID })

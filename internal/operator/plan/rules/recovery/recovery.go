@@ -53,7 +53,7 @@ func HandleQuorumLoss(w *planner.Planner) {
 // of its members.
 // Invariant: the cluster starts without their data only if the user approves that.
 func HandleRetainedVolumes(w *planner.Planner) {
-	if w.Cluster.WouldIgnoreRetained() {
+	if w.Cluster.WouldIgnoreRetainedPVCs() {
 		HandleQuorumLoss(w)
 		w.End()
 	}
@@ -71,7 +71,7 @@ func reportUnconfirmedQuorumLoss(w *planner.Planner, doubts reasons.Problems) {
 	}
 	switch {
 	case asked:
-	case w.Cluster.WouldIgnoreRetained():
+	case w.Cluster.WouldIgnoreRetainedPVCs():
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming, retainedPVCsMessage(w.Cluster)+": "+doubts[0].Message))
 	case health.QuorumNeedsRestoredPVs(w.Cluster):
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].Message))
@@ -89,7 +89,7 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 	case seeding.ReportIfSourceDoesNotFit(w, loss):
 	case !agreed && quorumloss.NoSourceProposed(loss):
 		reportQuorumLoss(w, loss, chooseSourceAdvice(c, loss))
-	case consent == nil && (loss.Rebound() || !c.Formed()):
+	case consent == nil && (loss.HasSurvivorOnOtherPV() || !c.Formed()):
 		reportQuorumLoss(w, loss, reasons.AcceptPlan.With(c.Object.Name, c.Object.Namespace))
 	case consent == nil:
 		reportQuorumLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, confirmMissingMembersAdvice(loss)))
@@ -112,17 +112,17 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 // reportQuorumLoss says what has happened, and what the user must do next.
 func reportQuorumLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
 	c := w.Cluster
-	if s := loss.BufferingArchive(); s != nil {
+	if s := loss.ArchiveWithUnstoredWrites(); s != nil {
 		w.Report(reasons.WritesBuffered.With(s.Name).Do(reasons.UploadBeforeRecovery.With(c.Object.Namespace,
 			strings.TrimPrefix(s.Name, state.ArchivePrefix), c.Object.Name)))
 	}
 	switch {
 	case !c.Formed():
 		w.Report(reasons.RetainedData.With(retainedPVCsMessage(c)).Do(do).Blocking())
-	case loss.Rebound():
+	case loss.HasSurvivorOnOtherPV():
 		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound,
 			health.RestoredPVNotice(c, namesOfMembersOnRestoredVolumes(loss))).Do(do))
-	case loss.OnlyAddedByHand(): // the rule about unmanaged members has the action
+	case loss.AllMissingWereAddedByHand(): // the rule about unmanaged members has the action
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+namesOfLostVoters(loss)).
 			Suggest(do))
 	case quorumloss.NoSourceProposed(loss):

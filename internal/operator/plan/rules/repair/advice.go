@@ -23,7 +23,7 @@ func isIsolated(c *state.Cluster, m state.Member) bool {
 	}
 	searching := (m.Process.Leaderless || m.Slowness.Cause == v1alpha1.SlowNetwork) && !m.Pod.WasReady &&
 		m.Pod.RunningFor >= 15*time.Second && m.Peer == state.PeerInactive
-	return (c.Answers(m) && m.Probe.Leader == 0) || searching
+	return (c.RespondsAsItself(m) && m.Probe.Leader == 0) || searching
 }
 
 // isolationProblem reports an isolated member. A replacement helps only if the new member gets another network, so that

@@ -24,7 +24,7 @@ func AdvanceAppliedIndex(w *planner.Planner) {
 	// The silent member votes, so the cluster can serve although too few voters answer to agree on a leader.
 	var through uint64
 	for _, m := range c.Voters() {
-		canPropose := c.Answers(m) && m.Probe.Leader != 0 && m.Probe.Committed > maxApplyGap
+		canPropose := c.RespondsAsItself(m) && m.Probe.Leader != 0 && m.Probe.Committed > maxApplyGap
 		if canPropose && (through == 0 || m.ID == c.Etcd.Leader) {
 			through = m.ID
 		}

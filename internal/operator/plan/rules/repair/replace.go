@@ -132,7 +132,7 @@ const waitOverrun = 15 * time.Minute
 // but not for a removal.
 func reportOverdueReplacement(w *planner.Planner, m state.Member, what string) {
 	c := w.Cluster
-	since := c.Remembered().AwaitedSince
+	since := c.ReportedWaits().AwaitedSince
 	if since.IsZero() || m.Peer == state.PeerActive {
 		return
 	}
@@ -146,7 +146,7 @@ func reportOverdueReplacement(w *planner.Planner, m state.Member, what string) {
 // reportLostMember says how to request the replacement of a lost member.
 func reportLostMember(w *planner.Planner, m state.Member, l health.Loss) {
 	p := reasons.Wait(lossReason(m), m.Name+" is lost: "+l.Why)
-	if m.Rebound() {
+	if m.IsReboundToOtherPV() {
 		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, health.RestoredPVNotice(w.Cluster, []string{m.Name}))
 	}
 	if w.Cluster.VoterCount() <= w.Cluster.Replicas() { // otherwise the scale-down removes the lost member
@@ -156,7 +156,7 @@ func reportLostMember(w *planner.Planner, m state.Member, l health.Loss) {
 }
 
 func lossReason(m state.Member) string {
-	if m.Wiped() {
+	if m.FoundVolumeWiped() {
 		return v1alpha1.ReasonVolumeWiped
 	}
 	return v1alpha1.ReasonMemberLost

@@ -105,12 +105,12 @@ func startupStageOf(w *planner.Planner, m state.Member) (startupStage, string) {
 	case p != nil && m.Health != state.Healthy:
 		return waits, m.Reason
 	case p != nil && !p.Ready:
-		return waits, "is healthy, but not ready for clients yet" + p.BlockerSuffix()
+		return waits, "is healthy, but not ready for clients yet" + p.ReadinessBlockerSuffix()
 	case p != nil:
 		return serves, ""
 	case health.WhyLost(c, m) != "" && (launch.WhyCannotStart(c, m) != "" || aboutToBeRemoved(w, m)):
 		return leaves, ""
-	case c.SlotHeld(m.Slot):
+	case c.FormerPodHoldsOrdinal(m.Slot):
 		return waits, "cannot start until the old Pod with the same name is deleted"
 	case launch.WhyCannotStart(c, m) != "":
 		return waits, "cannot start: " + launch.WhyCannotStart(c, m)
@@ -125,7 +125,7 @@ func reportMembersNotServing(w *planner.Planner, members []state.Member) {
 	if len(members) == 0 {
 		return
 	}
-	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.Summarize(members))
+	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.SummarizeMemberProblems(members))
 	switch {
 	case !slices.ContainsFunc(members, func(m state.Member) bool { return !traffic.IsDownFromSlowness(m) }):
 		p.Reason = v1alpha1.ReasonMemberSlow
@@ -177,7 +177,7 @@ func scaleDownGoesFirst(w *planner.Planner) bool {
 func fixImageOfOnlyVoter(w *planner.Planner, m state.Member, activity string) {
 	c := member.ClusterFor(w.Cluster, m.Name)
 	if c.VoterCount() > 1 || !m.Probe.Answered || m.RunsOldImage() || m.Pod.Terminating ||
-		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {
+		state.TrimVersionSuffix(m.Probe.Version) == state.TrimVersionSuffix(m.Pod.Version) {
 		return
 	}
 	version, _ := drift.TargetVersion(c, m)

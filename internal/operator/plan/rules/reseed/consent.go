@@ -21,7 +21,7 @@ func cancelOrSwitchIfApprovalChanged(w *planner.Planner, r *state.Reseed) bool {
 		return true
 	}
 	switch next, agreed := quorumloss.ApprovedPlan(c, quorumloss.CurrentPlan(c, r)); {
-	case r.Seeded(): // the copy may be all that is left of its source by now
+	case r.HasDataOnNewVolume(): // the copy may be all that is left of its source by now
 		return false
 	case !agreed:
 		return false

@@ -19,7 +19,7 @@ import (
 // itself. The result is true while an inspection is outstanding.
 func reinspectSurvivorLogs(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
-	if r.Seeded() || c.OperatorImage == "" {
+	if r.HasDataOnNewVolume() || c.OperatorImage == "" {
 		return false
 	}
 	var waiting []string
@@ -50,7 +50,7 @@ func reinspectSurvivorLogs(w *planner.Planner, r *state.Reseed) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	p := reasons.Wait(r.Words().Activity, "these PVCs are being inspected again: "+state.Abbreviate(waiting))
+	p := reasons.Wait(r.MessageParts().Activity, "these PVCs are being inspected again: "+state.Abbreviate(waiting))
 	if stuck {
 		p = p.Suggest(c.CancelAdvice(r))
 	}

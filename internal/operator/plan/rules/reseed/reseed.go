@@ -42,7 +42,7 @@ func CleanUp(w *planner.Planner) {
 	}
 	for _, r := range c.Reseeds {
 		deleteLeftoverPodsOfOldCluster(w, r)
-		if r.Switched(c.Latch) || isSupersededByLaterRecovery(c, r) {
+		if r.HasReplacedOldCluster(c.Latch) || isSupersededByLaterRecovery(c, r) {
 			cleanUpAfterClusterSwitch(w, r)
 		}
 	}
@@ -58,7 +58,7 @@ func Advance(w *planner.Planner) {
 	case r != nil:
 		seeding.KeepVolumeAttached(w, r)
 		seeding.PlanRestoreOrRecoveryStep(w, func(w *planner.Planner) { planNextStep(w, r) })
-	case c.AwaitsFirstMember(c.Takeover()) && seeding.MayStartWithDatabaseLocked(c):
+	case c.TakeoverAwaitsFirstMember(c.Takeover()) && seeding.MayStartWithDatabaseLocked(c):
 		// In a takeover, a helper Pod keeps the database locked, so that the first member cannot serve until the old etcd has
 		// stopped answering.
 	default:
@@ -86,20 +86,20 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 		// Invariant: the restored cluster starts with the current authentication settings. Users may have got client
 		// certificates since the backup was read, so the restore starts over.
 		seeding.CancelRestoreOrRecovery(w, r)
-	case r.Kind() == state.KindRestore && !r.Seeded(): // nothing stops before the data is there
+	case r.Kind() == state.KindRestore && !r.HasDataOnNewVolume(): // nothing stops before the data is there
 		seeding.FillNewVolume(w, r)
 	case stopOldCluster(w, r):
 	case reinspectSurvivorLogs(w, r):
 	case quorumloss.SourceFailure(c, r) != "" && r.HasVolume() && r.SeedPod.Spec == jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		reportFailedRecovery(w, r)
-	case !r.Empty() && !r.Seeded():
+	case !r.Empty() && !r.HasDataOnNewVolume():
 		seeding.FillNewVolume(w, r)
 	case replaceCAs(w, r):
 	default:
 		// Invariant: no Pod of the lost cluster exists. If the new volume has data, it is recorded as used, so that its
 		// member can never start empty. The bootstrap ConfigMap is updated only at the resourceVersion that an uncached read
 		// returned.
-		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.Words().Activity,
+		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.MessageParts().Activity,
 			seeding.DescribeNewClusterData(r))
 	}
 }
@@ -118,7 +118,7 @@ func restoreSpecChanged(c *state.Cluster, r *state.Reseed) bool {
 	}
 	archiveChanged := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
 	versionChanged := r.Version != versions.ForNewCluster(c) && (!r.VersionFromData || !member.VersionFollowsData(c))
-	return !r.Seeded() && (versionChanged || archiveChanged)
+	return !r.HasDataOnNewVolume() && (versionChanged || archiveChanged)
 }
 
 // deleteLeftoverPodsOfOldCluster deletes Pods that were started for the lost cluster after it was abandoned, because
@@ -128,7 +128,7 @@ func deleteLeftoverPodsOfOldCluster(w *planner.Planner, r *state.Reseed) {
 		if !p.Terminating {
 			w.Ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
 		}
-		w.Report(reasons.Wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping").About(p.Name))
+		w.Report(reasons.Wait(r.MessageParts().Activity, "Pod "+p.Name+" of the old cluster is stopping").About(p.Name))
 	}
 }
 
@@ -146,7 +146,7 @@ func reportMissingBootstrapRecord(w *planner.Planner) {
 			advice = reasons.RecreateRecordOrStartEmpty.With(r.Object)
 		}
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
-			"ConfigMap "+metadata.LatchName(w.Cluster.Object.Name)+" was deleted during a "+r.Words().Name).Do(advice).
+			"ConfigMap "+metadata.LatchName(w.Cluster.Object.Name)+" was deleted during a "+r.MessageParts().Name).Do(advice).
 			Blocking(planner.Everything))
 		w.End()
 		return
@@ -162,7 +162,7 @@ func whyRecoveryPlanIsOutdated(c *state.Cluster, r *state.Reseed) string {
 			return why
 		}
 	}
-	if r.Seeded() || quorumloss.SourceLost(c, r) {
+	if r.HasDataOnNewVolume() || quorumloss.SourceLost(c, r) {
 		return ""
 	}
 	source := r.Loss.ChosenSource()
@@ -172,7 +172,7 @@ func whyRecoveryPlanIsOutdated(c *state.Cluster, r *state.Reseed) string {
 	switch chosen, v := source.Volume, c.VolumeByUID(source.Volume.VolumeUID); {
 	case v == nil:
 		return fmt.Sprintf("the PVC %s, whose data was chosen, is missing", chosen.Volume)
-	case v.WhyUnusable() != "", v.Rebound() != chosen.Rebound,
+	case v.WhyUnusable() != "", v.IsReboundToOtherPV() != chosen.Rebound,
 		chosen.PersistentVolume != "" && v.PersistentVolume != chosen.PersistentVolume:
 		return fmt.Sprintf("the PVC %s, whose data was chosen, has changed", chosen.Volume)
 	}
@@ -180,7 +180,7 @@ func whyRecoveryPlanIsOutdated(c *state.Cluster, r *state.Reseed) string {
 }
 
 // describeReturnOfMissingMember says what has come back of a member that was missing; empty when nothing has.
-func describeReturnOfMissingMember(c *state.Cluster, gone state.Missing) string {
+func describeReturnOfMissingMember(c *state.Cluster, gone state.MissingVoter) string {
 	m := c.MemberByID(gone.MemberID)
 	switch {
 	case m == nil:
@@ -189,7 +189,7 @@ func describeReturnOfMissingMember(c *state.Cluster, gone state.Missing) string 
 		return fmt.Sprintf("%s, which was missing, is responding", m.Name)
 	case m.Volume == nil || m.Volume.WhyUnusable() != "":
 		return ""
-	case gone.NoNode && !m.Volume.PV.NoNode():
+	case gone.NoNode && !m.Volume.PV.HasNoNodeToAttach():
 		return fmt.Sprintf("a node is available again for the PVC %s of %s, which was missing", m.Volume.Name, m.Name)
 	case gone.Volume == "":
 		return fmt.Sprintf("the PVC %s of %s, which was missing, is back", m.Volume.Name, m.Name)
@@ -203,7 +203,7 @@ func describeReturnOfMissingMember(c *state.Cluster, gone state.Missing) string 
 // that the member is gone. The result is true while a Pod remains.
 // Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
 func stopOldCluster(w *planner.Planner, r *state.Reseed) bool {
-	c, words, hint := w.Cluster, r.Words(), reasons.NoAction
+	c, words, hint := w.Cluster, r.MessageParts(), reasons.NoAction
 	var waiting []string
 	for _, p := range c.Pods() {
 		if c.Ephemeral() && !p.Finished && !p.Terminating {
@@ -247,7 +247,7 @@ func stopOldCluster(w *planner.Planner, r *state.Reseed) bool {
 // reports whether there is still something to do.
 func replaceCAs(w *planner.Planner, r *state.Reseed) bool {
 	t := w.Cluster.TLS
-	if t == nil || !t.Managed || !r.Kind().Traits().ReplacesCAs {
+	if t == nil || !t.Managed || !r.Kind().Properties().ReplacesCAs {
 		return false
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
@@ -268,7 +268,7 @@ func replaceCAs(w *planner.Planner, r *state.Reseed) bool {
 // isSupersededByLaterRecovery reports whether a later recovery or restore has replaced the cluster that r created.
 func isSupersededByLaterRecovery(c *state.Cluster, r *state.Reseed) bool {
 	follows := func(later *state.Reseed) bool { return state.BaseToken(later.From) == state.BaseToken(r.To) }
-	return !r.Switched(c.Latch) && r != c.ActiveReseed() && slices.ContainsFunc(c.Reseeds, follows)
+	return !r.HasReplacedOldCluster(c.Latch) && r != c.ActiveReseed() && slices.ContainsFunc(c.Reseeds, follows)
 }
 
 // cleanUpAfterClusterSwitch cleans up once a restore, recovery or takeover has replaced the old cluster: it keeps the

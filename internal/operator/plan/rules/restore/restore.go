@@ -28,7 +28,7 @@ func Begin(w *planner.Planner) {
 	if c.Latch == nil || !c.WantsRestore() || c.ActiveReseed() != nil {
 		return
 	}
-	empty := c.NeverLaunched()
+	empty := c.NeverLaunchedMembers()
 	switch {
 	case want == nil && empty:
 		blockStartUntilBackupIsKnown(w)
@@ -49,7 +49,7 @@ func Begin(w *planner.Planner) {
 		begun.ID = records.RestoreID(begun)
 		seeding.PlanRestoreOrRecoveryStep(w, func(w *planner.Planner) {
 			w.Propose(planner.Creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: versions.ForNewCluster(c)},
-				v1alpha1.ReasonRestoring, state.KindRestore.Traits().Words.Asked)
+				v1alpha1.ReasonRestoring, state.KindRestore.Properties().Words.Asked)
 		})
 	}
 }

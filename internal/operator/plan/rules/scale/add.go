@@ -25,7 +25,8 @@ func addLearner(w *planner.Planner, slot int, activity, want string) {
 	}
 	if !c.AllVotersHealthy() {
 		w.Report(reasons.Wait(activity, want).
-			Then("A member will be added once all voters are healthy: " + c.UnhealthyVoters()).Blocking(planner.Membership))
+			Then("A member will be added once all voters are healthy: " + c.DescribeUnhealthyVoters()).
+			Blocking(planner.Membership))
 		return
 	}
 	if c.TLS != nil && !c.TLS.Usable() {

@@ -79,7 +79,7 @@ func isRestartOrUpgradePending(w *planner.Planner) bool {
 	next, changing := drift.NextVoterToChange(c)
 	rollsOut := len(changing) > 0 && remedy.WhyWouldNotReturn(c, next) == ""
 	wantsMinor := w.WaitsFor(v1alpha1.ReasonUpgrading) || w.WaitsFor(v1alpha1.ReasonDowngrading)
-	changesMinor := (wantsMinor && !slices.ContainsFunc(c.Members, state.Member.IsSkewed)) ||
+	changesMinor := (wantsMinor && !slices.ContainsFunc(c.Members, state.Member.IsBlockedByMaxSkew)) ||
 		releases.Minor(c.Latch.Version) != releases.Minor(versions.LowestRunning(c))
 	return w.PDB.ProtectAll || rollsOut || changesMinor
 }
@@ -99,10 +99,10 @@ func whyGapFillingLearnerMustLeave(c *state.Cluster, l state.Member) string {
 }
 
 // namesOfStoppedVoters names the voters that may need a new Pod, or are waiting for a node. A voter that the spread
-// constraints allow on no node (IsSkewed) does not count, because it gets no node before the learner does.
+// constraints allow on no node (IsBlockedByMaxSkew) does not count, because it gets no node before the learner does.
 func namesOfStoppedVoters(c *state.Cluster) string {
 	return state.JoinNames(slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
-		return m.IsSkewed() || (m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung())
+		return m.IsBlockedByMaxSkew() || (m.Pod != nil && m.Pod.Running && !m.Pod.Terminating && !m.Process.Hung())
 	}))
 }
 

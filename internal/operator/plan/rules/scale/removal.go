@@ -21,7 +21,7 @@ func FinishRemoval(w *planner.Planner) {
 		return
 	}
 	forgetRemovedMemberIDs(w)
-	record := steps.RecordRetired{Diverged: c.Remembered().HashesDiffer}
+	record := steps.RecordRetired{Diverged: c.ReportedWaits().HashesDiffer}
 	for _, v := range c.Leftovers.Volumes {
 		if !v.Retired {
 			record.Volumes = append(record.Volumes, v.Name)
@@ -56,7 +56,7 @@ func forgetRemovedMemberIDs(w *planner.Planner) {
 	if !w.Cluster.Formed() {
 		return
 	}
-	removed := slices.DeleteFunc(slices.Clone(w.Cluster.Latch.Launched), w.Cluster.HasTraceOf)
+	removed := slices.DeleteFunc(slices.Clone(w.Cluster.Latch.Launched), w.Cluster.HasTraceOfMember)
 	if len(removed) > 0 {
 		w.Ensure(steps.TrimLaunched{Removed: removed})
 	}
@@ -83,8 +83,8 @@ func DeleteRetiredVolumes(w *planner.Planner) {
 		return
 	}
 	for _, v := range c.Leftovers.Volumes {
-		mayBeNeeded := v.Evidence || v.Rebound()
-		if v.Retired && !mayBeNeeded && !v.Terminating && !c.SlotHeld(v.Slot) {
+		mayBeNeeded := v.Evidence || v.IsReboundToOtherPV()
+		if v.Retired && !mayBeNeeded && !v.Terminating && !c.FormerPodHoldsOrdinal(v.Slot) {
 			w.Propose(planner.Cleanup, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonScalingDown,
 				"the cluster is healthy without it")
 		}

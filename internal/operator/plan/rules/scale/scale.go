@@ -22,7 +22,7 @@ import (
 func Up(w *planner.Planner) {
 	c := w.Cluster
 	if voters := c.VoterCount(); c.Etcd.Listed && voters < c.Replicas() {
-		addLearner(w, c.FreeSlot(), v1alpha1.ReasonScalingUp, state.SizeMismatch(c))
+		addLearner(w, c.NextFreeOrdinal(), v1alpha1.ReasonScalingUp, state.DescribeSizeMismatch(c))
 	}
 }
 
@@ -67,7 +67,7 @@ func ordinalForReplacement(c *state.Cluster, m state.Member) int {
 	if slot, vacant := drift.LowestFreeOrdinal(c); vacant && health.MustMoveToLowerOrdinal(c, m) {
 		return slot
 	}
-	return c.FreeSlot()
+	return c.NextFreeOrdinal()
 }
 
 // Down removes excess voters, one at a time. That also finishes a relocation, and withdraws the record of a removal
@@ -87,7 +87,7 @@ func Down(w *planner.Planner) {
 		removeReplacedVoter(w, *leaving)
 		return
 	}
-	why := state.SizeMismatch(c)
+	why := state.DescribeSizeMismatch(c)
 	if i := slices.IndexFunc(voters, func(m state.Member) bool { return followsOtherLeader(c, m) }); i >= 0 {
 		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then(voters[i].Name + " is not following the leader yet").
 			Blocking(planner.Membership))
@@ -113,7 +113,8 @@ func Down(w *planner.Planner) {
 // second it should not remove another.
 func followsOtherLeader(c *state.Cluster, m state.Member) bool {
 	known := c.Etcd.Leader != 0
-	return known && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && c.Answers(m) && m.Probe.Leader != c.Etcd.Leader
+	return known && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating &&
+		c.RespondsAsItself(m) && m.Probe.Leader != c.Etcd.Leader
 }
 
 // removalCanWait reports whether the voter's removal can wait: it would be allowed now, but would not let the cluster

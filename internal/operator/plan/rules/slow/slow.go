@@ -78,7 +78,7 @@ func ReportMembers(w *planner.Planner) {
 // describeHandlingOfSlowMember says what the operator does about a member that is far slower than the others.
 func describeHandlingOfSlowMember(c *state.Cluster, m state.Member) string {
 	avoids := fmt.Sprintf("The operator keeps clients away from it until it has been normal for %.0f minutes",
-		m.Slowness.RecoveryTime().Minutes())
+		m.Slowness.TimeUntilClientsReturn().Minutes())
 	switch off := traffic.WhySlownessOnlyReported(c); {
 	case m.Avoided && ptr.Deref(c.Object.Spec.Paused, false):
 		return "It stays out of the Services until it has recovered"

@@ -56,7 +56,7 @@ func DefragmentAtRest(w *planner.Planner) {
 			Suggest(reasons.AllowSingleMemberDefragmentation).AtRest())
 		return
 	}
-	opens, known := c.WindowOpens()
+	opens, known := c.NextMaintenanceWindow()
 	if !known {
 		return
 	}
@@ -101,10 +101,10 @@ func recordDefragmentationLeftovers(w *planner.Planner) {
 		}
 		// After a failure the container may have exited without the kubelet having reported it yet.
 		unclear := m.Defragmentation.Err != "" && m.Volume.Copies.Container == m.Pod.ContainerID
-		if m.Copies() != m.Volume.Copies && !unclear {
-			w.Ensure(steps.RecordCopies{Volume: m.Volume.Name, Copies: m.Copies()})
+		if m.DefragmentationLeftovers() != m.Volume.Copies && !unclear {
+			w.Ensure(steps.RecordCopies{Volume: m.Volume.Name, Copies: m.DefragmentationLeftovers()})
 		}
-		if left := m.Copies().Left; left > 0 && !w.Cluster.DataDiffers() {
+		if left := m.DefragmentationLeftovers().Left; left > 0 && !w.Cluster.DataDiffers() {
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				"up to "+state.FormatBytes(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
 				Of(m.Name).Suggest(reasons.MoveToNewVolume.With(remedy.ReplaceCommand(w.Cluster, m))).AtRest())
@@ -182,5 +182,5 @@ func isClusterHealthyAndIdle(w *planner.Planner) bool {
 		return !drift.MovingLearnerLacksRoom(c, m) && (m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating)
 	})
 	return w.Idle() && !w.Forbids(planner.Everything) && ready && c.Formed() && c.Etcd.Serving && c.Etcd.Listed &&
-		c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !sizing.VolumesGrowing(c) && len(c.Uncompared()) == 0
+		c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !sizing.VolumesGrowing(c) && len(c.VotersAwaitingHashCheck()) == 0
 }

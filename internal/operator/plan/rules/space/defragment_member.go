@@ -41,7 +41,7 @@ func freeBytesDuringDefragmentation(m state.Member) int64 {
 	if m.Volume == nil || m.Volume.Capacity == 0 {
 		return 0
 	}
-	database, left := m.Probe.DBSize, m.Copies().Left
+	database, left := m.Probe.DBSize, m.DefragmentationLeftovers().Left
 	if left > 0 {
 		database = max(database, m.Quota())
 	}
@@ -53,11 +53,11 @@ func freeBytesDuringDefragmentation(m state.Member) int64 {
 const operationRetry = 10 * time.Minute
 
 // endedWithin reports whether the last operation ended less than d ago.
-func endedWithin(c *state.Cluster, o state.Operation, d time.Duration) bool {
+func endedWithin(c *state.Cluster, o state.BackgroundOperation, d time.Duration) bool {
 	return !o.Ended.IsZero() && c.Now.Sub(o.Ended) < d
 }
 
-func failureSuffix(o state.Operation) string {
+func failureSuffix(o state.BackgroundOperation) string {
 	if o.Err == "" {
 		return ""
 	}

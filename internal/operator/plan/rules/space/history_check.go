@@ -39,8 +39,8 @@ func CheckDatabaseGrowth(c *state.Cluster, report planner.Reporter) {
 // CheckCompaction recommends automatic compaction, or more space if that would not help, until
 // CheckDatabaseGrowth or the alarm says more.
 func CheckCompaction(c *state.Cluster, report planner.Reporter) {
-	halfFull := func(m state.Member) bool { return m.UsesQuota(state.HistoryHintPercent) }
-	nearlyFull := func(m state.Member) bool { return m.UsesQuota(state.HistoryAlertPercent) }
+	halfFull := func(m state.Member) bool { return m.UsesQuotaPercent(state.HistoryHintPercent) }
+	nearlyFull := func(m state.Member) bool { return m.UsesQuotaPercent(state.HistoryAlertPercent) }
 	switch {
 	case c.AutoCompaction() != nil, sizing.QuotaReached(c), isDatabaseAlmostFull(c):
 	case c.Etcd.History.MostlyCurrent:

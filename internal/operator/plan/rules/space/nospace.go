@@ -26,7 +26,7 @@ func ResolveNoSpace(w *planner.Planner) {
 	var raised []state.Alarm
 	var names []string
 	for _, a := range c.Etcd.Alarms {
-		if a.Means().QuotaReached {
+		if a.Meaning().QuotaReached {
 			raised, names = append(raised, a), append(names, a.Member)
 		}
 	}

@@ -81,7 +81,7 @@ func defragmentForQuota(w *planner.Planner, above []state.Member) (what string, 
 		return "the database file of " + names + " is too large, and maintenance.defragmentation does not allow " +
 			"shrinking it", by
 	}
-	switch opens, known := c.WindowOpens(); {
+	switch opens, known := c.NextMaintenanceWindow(); {
 	case !known:
 		return "the database file of " + names + " is too large, and maintenance.window is invalid", reasons.NoAction
 	case opens.After(c.Now):

@@ -54,8 +54,8 @@ func neededExpansion(c *state.Cluster, size int64) volumeExpansion {
 			g.to = max(g.to, sizing.GrowUntilEnough(size, limit, fits))
 		}
 	}
-	if r := c.ActiveReseed(); r != nil && r.Outgrown() > 0 {
-		g.why, g.to = "the backup needs a larger volume", max(g.to, sizing.VolumeSizeForDatabase(c, r.Outgrown()))
+	if r := c.ActiveReseed(); r != nil && r.OversizedDatabaseBytes() > 0 {
+		g.why, g.to = "the backup needs a larger volume", max(g.to, sizing.VolumeSizeForDatabase(c, r.OversizedDatabaseBytes()))
 	}
 	g.to = min(g.to, limit)
 	g.stuck = g.to <= size
@@ -70,7 +70,7 @@ func expansionProgresses(c *state.Cluster) bool {
 
 // isExpansionOverdue reports whether the status has listed a failing expansion for its whole grace period.
 func isExpansionOverdue(c *state.Cluster) bool {
-	since := c.Remembered().ExpansionFailingSince
+	since := c.ReportedWaits().ExpansionFailingSince
 	return !since.IsZero() && c.Now.Sub(since) >= reasons.GrowthRetried.GracePeriod
 }
 

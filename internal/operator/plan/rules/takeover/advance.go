@@ -43,11 +43,11 @@ func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 		return
 	}
 	w.WakeAfter(sourcePoll)
-	if t.Copy == nil || !r.Seeded() {
+	if t.Copy == nil || !r.HasDataOnNewVolume() {
 		stopWritesAndTakeFinalCopy(w, r)
 		return
 	}
-	why := r.Words().Filled
+	why := r.MessageParts().Filled
 	// Invariant: no new member serves while an old one answers.
 	if seeding.MayStartWithDatabaseLocked(c) {
 		why = "the source is copied, and all of its members are stopping"
@@ -89,7 +89,7 @@ func runTrialCopy(w *planner.Planner, r *state.Reseed) {
 
 // beginTakeoverIfApproved begins the takeover once the user has approved it, and everything that can be checked without
 // stopping the old etcd's writes is in order.
-func beginTakeoverIfApproved(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
+func beginTakeoverIfApproved(w *planner.Planner, r *state.Reseed, trial *state.TrialCopy) {
 	c, id := w.Cluster, metadata.FormatID(trial.ClusterID)
 	if why, do := takeovers.WhySourceUnsuitable(c, trial.SourceReport); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why,
@@ -132,7 +132,7 @@ func beginTakeoverIfApproved(w *planner.Planner, r *state.Reseed, trial *state.T
 }
 
 // askToApproveTakeover reports the successful trial copy with its warnings, and asks the user to approve the takeover.
-func askToApproveTakeover(w *planner.Planner, t *state.Trial) {
+func askToApproveTakeover(w *planner.Planner, t *state.TrialCopy) {
 	c, pause := w.Cluster, takeovers.ExpectedWritePause(t)
 	do := reasons.TakeOver.With(takeovers.AdoptCommand(c), t.ClusterID)
 	w.Report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
@@ -221,7 +221,7 @@ func askToStopOldEtcd(w *planner.Planner, deadline time.Time, otherwise string) 
 // Invariant: no new member serves while an old one answers.
 func blockStartWhileOldEtcdRuns(w *planner.Planner, r *state.Reseed) {
 	switch c := w.Cluster; {
-	case !c.AwaitsFirstMember(r):
+	case !c.TakeoverAwaitsFirstMember(r):
 		return
 	case (r.Takeover.LaterWrites || takeovers.SourceOf(c).Revision > r.Takeover.Copy.Revision) &&
 		c.Object.Spec.Adopt != nil:

@@ -114,7 +114,7 @@ func resumeWritesOnOldEtcd(w *planner.Planner, r *state.Reseed) {
 // that was copied.
 // Invariant: the new cluster is given up only if the old etcd proves, by still having that alarm, that it has kept its
 // data.
-func oldEtcdStillHasItsData(a *state.SourceAnswer, r *state.Reseed) bool {
+func oldEtcdStillHasItsData(a *state.TakeoverSourceStatus, r *state.Reseed) bool {
 	return a.Fenced && a.Revision >= r.Takeover.Copy.Revision
 }
 

@@ -121,7 +121,7 @@ func allAtClusterVersion(c *state.Cluster) bool {
 // end of the downgrade.
 func allAtStorageVersion(c *state.Cluster, minor string) bool {
 	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return !c.Answers(m) || releases.Minor(m.Probe.StorageVersion) != minor
+		return !c.RespondsAsItself(m) || releases.Minor(m.Probe.StorageVersion) != minor
 	})
 }
 

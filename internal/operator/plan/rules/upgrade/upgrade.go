@@ -52,7 +52,7 @@ func ReportVersionEdit(w *planner.Planner) {
 func reportUnexpectedEtcdVersions(w *planner.Planner) {
 	var names []string
 	for _, m := range w.Cluster.Members {
-		if m.Health == state.Healthy && state.Release(m.Probe.Version) != state.Release(m.Pod.Version) {
+		if m.Health == state.Healthy && state.TrimVersionSuffix(m.Probe.Version) != state.TrimVersionSuffix(m.Pod.Version) {
 			names = append(names, fmt.Sprintf("%s runs etcd %s instead of %s", m.Name, m.Probe.Version, m.Pod.Version))
 		}
 	}
