@@ -274,6 +274,9 @@ linters:
       - path: ^hack/tools/dashboards/
         linters: [staticcheck]
         text: "SA1019: .*DashboardBuilder is deprecated"
+      # Users have such keys, so the tests keep generating them.
+      - linters: [staticcheck]
+        text: "SA1019: .*age.GenerateX25519Identity is deprecated"
       # Tests may read golden files.
       - path: ^internal/(operator/(backups|dryrun|plan|slowness|status|steps)|cluster/(quorum|scheduling|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
         linters: [depguard, forbidigo]

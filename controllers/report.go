@@ -185,7 +185,9 @@ func eventReasonOf(s steps.Step) string {
 	}
 }
 
-func eventNoteOf(s steps.Step) string { return state.Truncate(steps.DescribeExecuted(s), status.MaxNote) }
+func eventNoteOf(s steps.Step) string {
+	return state.Truncate(steps.DescribeExecuted(s), status.MaxNote)
+}
 
 // emitConditionEvent emits an event if a condition changed in a way that deserves one.
 func (r *EtcdClusterReconciler) emitConditionEvent(

@@ -57,7 +57,7 @@ type eventStack struct {
 func (s *eventStack) push(r Revision) error {
 	if len(s.chunk) >= chunkBytes {
 		datadir.NoteProgress()
-		s.packed = s2.Encode(s.packed[:cap(s.packed)], s.chunk)
+		s.packed = s2.EncodeSnappy(s.packed[:cap(s.packed)], s.chunk)
 		end := s.offsets[len(s.offsets)-1]
 		if _, err := s.file.WriteAt(s.packed, end); err != nil {
 			return err

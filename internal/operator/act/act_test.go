@@ -41,7 +41,7 @@ func stepTypes(t *testing.T) []string {
 			t.Fatal(err)
 		}
 		for _, decl := range file.Decls {
-			if f, is := decl.(*ast.FuncDecl); is && f.Recv != nil && f.Name.Name == "live" {
+			if f, is := decl.(*ast.FuncDecl); is && f.Recv != nil && f.Name.Name == "needsRecheckWithoutCache" {
 				if receiver, is := f.Recv.List[0].Type.(*ast.Ident); is {
 					names = append(names, receiver.Name)
 				}

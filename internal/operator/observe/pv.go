@@ -54,7 +54,8 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 func findNodesForMemberVolume(
 	ctx context.Context, reader client.Reader, pv *corev1.PersistentVolume, nodes scheduling.Nodes, m *state.Member,
 ) error {
-	if err := findNodesForVolume(pv, nodes, m.Volume.PV); err != nil || !m.Volume.PV.HasNoNodeToAttach() || m.NodeName() == "" {
+	err := findNodesForVolume(pv, nodes, m.Volume.PV)
+	if err != nil || !m.Volume.PV.HasNoNodeToAttach() || m.NodeName() == "" {
 		return err
 	}
 	var own corev1.Node

@@ -55,7 +55,8 @@ func neededExpansion(c *state.Cluster, size int64) volumeExpansion {
 		}
 	}
 	if r := c.ActiveReseed(); r != nil && r.OversizedDatabaseBytes() > 0 {
-		g.why, g.to = "the backup needs a larger volume", max(g.to, sizing.VolumeSizeForDatabase(c, r.OversizedDatabaseBytes()))
+		g.why = "the backup needs a larger volume"
+		g.to = max(g.to, sizing.VolumeSizeForDatabase(c, r.OversizedDatabaseBytes()))
 	}
 	g.to = min(g.to, limit)
 	g.stuck = g.to <= size
