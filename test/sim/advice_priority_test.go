@@ -61,7 +61,8 @@ func TestAdvice_FormerClassIsDeleted(t *testing.T) {
 
 func TestAdvice_PolicyRefusesFormerClass(t *testing.T) {
 	p := poolAtRest(t, zonal("abc"), 3, requireZones)
-	forbid(p.advised, "a PriorityClass is required", func(pod *corev1.Pod) bool { return pod.Spec.PriorityClassName == "" })
+	forbid(p.advised, `admission webhook "policy.example" denied the request: set a class`,
+		func(pod *corev1.Pod) bool { return pod.Spec.PriorityClassName == "" })
 	inTurn(nodeIsDeleted, userEdits(inPriorityClass("high")))(p)
 	p.follow(advice.Follows(t, reasons.PriorityClassHeld.Action), func(string) { nodeIsAdded(p) })
 	p.awaitClass()

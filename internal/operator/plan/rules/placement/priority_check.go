@@ -14,7 +14,9 @@ func CheckWithheldPriorityClass(c *state.Cluster, report planner.Reporter) {
 		return
 	}
 	for _, m := range c.Members {
-		ownPod := (m.Pod == nil || m.Pod.ClassHeld) && member.HeldClass(member.ClusterFor(c, m.Name), m.Name) != nil
+		// A member whose Pod is refused tries the spec and the last working template in turn.
+		held := member.HeldClass(c, m.Name) != nil || member.HeldClass(member.ClusterFor(c, m.Name), m.Name) != nil
+		ownPod := held && (m.Pod == nil || m.Pod.ClassHeld)
 		p := c.PlaceholderOf(m.Name)
 		forRollout := p != nil && !c.PlaceholderReservesNode(p) && m.Health == state.Healthy &&
 			member.MayOutrank(c, state.Replacement)
