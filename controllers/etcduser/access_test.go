@@ -114,7 +114,7 @@ func TestStatus_ProblemsComeWithAdvice(t *testing.T) {
 			}
 			c := kubetest.Cluster(tt.mode, permitting("web"))
 			if tt.change != nil {
-				tt.updateSlots(c)
+				tt.change(c)
 			}
 			newWorld(t, c, tt.user).expect(tt.want)
 		})

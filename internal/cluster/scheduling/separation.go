@@ -58,7 +58,7 @@ func (nodes Nodes) BlockedOnlyBySpreadRules(r Request, others Placement) bool {
 type Voter struct {
 	Node    string
 	Request Request
-	// Zonal means that a new node could attach the voter's volume.
+	// Zonal means that the voter's volume is not tied to one node, so that a new node in its zone could attach it.
 	Zonal bool
 }
 

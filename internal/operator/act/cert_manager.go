@@ -29,9 +29,9 @@ const issuedFor = "cert-manager.io/certificate-name"
 
 const errNoCertManager = conflictError("cert-manager is not installed: install it, or choose another tls.mode")
 
-// requestsHold is the interval between checks for changes to the Certificate objects. The operator does not watch them,
+// recheckInterval is the time between checks for changes to the Certificate objects. The operator does not watch them,
 // and each check reads four of them from the API server, which adds up with many clusters.
-const requestsHold = 5 * time.Minute
+const recheckInterval = 5 * time.Minute
 
 // certificateRequests are the inputs of a cluster's Certificate objects when they last matched the desired state.
 type certificateRequests struct {
@@ -53,7 +53,7 @@ func (e *Executor) requestCertificates(ctx context.Context, c *state.Cluster, _ 
 		settled = settled && s.Problem == ""
 	}
 	last := mem.certificates
-	if held := c.Now.Sub(last.at) < requestsHold; settled && held && last.generation == now.generation &&
+	if held := c.Now.Sub(last.at) < recheckInterval; settled && held && last.generation == now.generation &&
 		reflect.DeepEqual(last.wanted, now.wanted) && maps.Equal(last.issued, now.issued) {
 		return nil
 	}

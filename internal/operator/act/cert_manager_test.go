@@ -281,7 +281,7 @@ func TestRequestCertificates_ThrottlesReads(t *testing.T) {
 	if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
-	clock = clock.Add(requestsHold - time.Second)
+	clock = clock.Add(recheckInterval - time.Second)
 	if mends() {
 		t.Error("the Certificates are read again although nothing has changed")
 	}

@@ -70,10 +70,10 @@ func (e *Executor) startHashingData(_ context.Context, c *state.Cluster, s steps
 	return err
 }
 
-// recordDefragmentation counts a defragmentation attempt for the backoff, on the member's PVC or Pod. The attempt does
-// not count if a restart for it was already counted, or if etcd has an alarm. It also records the database copy that
-// the member is about to create, if nothing would delete it after a kill. That record is removed when the
-// defragmentation has finished.
+// recordDefragmentation counts a defragmentation attempt for the backoff, on the member's PVC or Pod. An attempt is not
+// counted twice if the member was restarted for it, and not at all while etcd has an alarm. The function also records
+// the size of the temporary database copy, for etcd releases that leave that file behind when they are killed. That
+// record is removed when the defragmentation has finished.
 func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *state.Member) error {
 	if m == nil || m.Pod == nil {
 		return nil

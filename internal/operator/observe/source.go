@@ -54,7 +54,7 @@ type takeoverSourceReader struct {
 	r       *state.Reseed
 	access  source.Access
 	known   *takeoverSourceMemory
-	// namespaces is Observer.Namespaces.
+	// namespaces are those in which the operator has permissions; empty means all.
 	namespaces []string
 }
 

@@ -22,8 +22,9 @@ func imageRefused(c *state.Cluster, m state.Member, version string) bool {
 	return m.Pod.ImageRefused == member.Image(c, version) && newPodCanReachVersion(c, m, version)
 }
 
-// newPodCanReachVersion reports whether the member can reach the version through a new Pod. An ephemeral member is
-// relocated for that, and a new member always joins with the cluster's current minor version.
+// newPodCanReachVersion reports whether the member can reach the version through a new Pod. With ephemeral storage,
+// that works only within a minor version: a new Pod means a new member, which always joins with the cluster's current
+// minor version.
 func newPodCanReachVersion(c *state.Cluster, m state.Member, version string) bool {
 	return !c.Ephemeral() || releases.Minor(version) == releases.Minor(m.Pod.Version)
 }

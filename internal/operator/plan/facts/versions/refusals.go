@@ -24,7 +24,8 @@ func upgradeWaitProblem(format string, args ...any) *reasons.Problem {
 	return new(reasons.Wait(v1alpha1.ReasonUpgrading, fmt.Sprintf(format, args...)))
 }
 
-// etcdWaitProblem returns a wait for something that etcd does by itself.
+// etcdWaitProblem returns a problem that holds a version change until etcd has caught up by itself, such as by raising
+// its cluster version. No Kubernetes event signals that, so the operator polls.
 func etcdWaitProblem(reason, format string, args ...any) *reasons.Problem {
 	p := reasons.Wait(reason, fmt.Sprintf(format, args...))
 	p.AwaitsEtcd = true

@@ -45,7 +45,8 @@ func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string
 	default:
 		version = versions.ForBackup(c, s.Minor)
 	}
-	// Listing a survivor in confirmMissing must not allow its Pod to be treated as stopped.
+	// In spec.recovery.confirmMissing, the user confirms that members have stopped for good. That counts only for members
+	// whose data is lost, because the Pod of any other member may still run.
 	confirmed = slices.DeleteFunc(slices.Clone(confirmed), func(name string) bool {
 		return !slices.ContainsFunc(loss.Missing, func(m state.MissingVoter) bool { return m.Name == name })
 	})
