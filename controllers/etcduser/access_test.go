@@ -146,8 +146,8 @@ func TestAccess_WithdrawnSecretsStayWithoutRenewal(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns"))
 	w.expect("True AccessGiven: Secret dns-etcd")
-	before := w.reuseOrIssueKeyPair()
-	w.writeSecret(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
+	before := w.pair()
+	w.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
 	w.now = w.now.Add(300 * day)
 	w.expect("False NotPermitted: add {namespaces: [web], allRights: true} to spec.access.users")
 	w.now = w.now.Add(5 * time.Minute)
@@ -155,7 +155,7 @@ func TestAccess_WithdrawnSecretsStayWithoutRenewal(t *testing.T) {
 	if !meta.IsStatusConditionTrue(w.get().Status.Conditions, v1alpha1.ConditionActionRequired) {
 		t.Error("ActionRequired is not True after five minutes")
 	}
-	if after := w.reuseOrIssueKeyPair(); string(after.Cert) != string(before.Cert) {
+	if after := w.pair(); string(after.Cert) != string(before.Cert) {
 		t.Error("a user without permission got another certificate")
 	}
 	if users, err := Of(t.Context(), w, kubetest.Cluster(v1alpha1.TLSManaged, permitting("other"))); err != nil || users != nil {
@@ -213,7 +213,7 @@ func TestPassword_ChangesOnlyOnRequest(t *testing.T) {
 	}
 	u := w.get()
 	u.Spec.Password.Rotation = new("now")
-	if w.writeSecret(u); password() == first {
+	if w.put(u); password() == first {
 		t.Error("the password is the same after a rotation")
 	}
 }
@@ -222,14 +222,14 @@ func TestRenewal_ContinuesIfUserRecordIsUnwritable(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	w.reconcile()
-	before := w.reuseOrIssueKeyPair()
+	before := w.pair()
 	record := jobs.RootUserSecret(kubetest.Cluster(v1alpha1.TLSManaged), jobs.RootUser{})
 	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: record.Namespace, Name: record.Name}}
 	if err := errors.Join(w.Delete(t.Context(), record), w.Create(t.Context(), foreign)); err != nil {
 		t.Fatal(err)
 	}
 	w.now = w.now.Add(300 * day)
-	if _, ready := w.reconcile(); bytes.Equal(w.reuseOrIssueKeyPair().Cert, before.Cert) {
+	if _, ready := w.reconcile(); bytes.Equal(w.pair().Cert, before.Cert) {
 		t.Errorf("the certificate is not renewed: %s", ready)
 	}
 }

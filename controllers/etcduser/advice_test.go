@@ -67,9 +67,9 @@ func newUser(t *testing.T, mode v1alpha1.TLSMode, more ...client.Object) *runnin
 
 func TestAdvice_NamespaceNotPermitted(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSManaged)
-	o.writeSecret(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
+	o.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
 	o.follow(advice.Follows(t, reasons.RecreateUserForCluster), func() {
-		o.writeSecret(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other", "web")))
+		o.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other", "web")))
 	})
 }
 
@@ -96,7 +96,7 @@ func TestAdvice_SecretRejected(t *testing.T) {
 		u := o.get()
 		u.Spec.Secrets = []v1alpha1.UserSecret{{Name: "allowed"}}
 		u.Generation++
-		o.writeSecret(u)
+		o.put(u)
 	})
 }
 
@@ -154,9 +154,9 @@ func TestAdvice_SharedIssuer(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSCertManager)
 	shared := o.tls.Cluster.DeepCopy()
 	shared.Spec.TLS.CertManager.ClientIssuer.Kind = new("ClusterIssuer")
-	o.writeSecret(shared)
+	o.put(shared)
 	o.follow(advice.Follows(t, reasons.DedicateIssuer), func() {
-		o.writeSecret(o.tls.Cluster.DeepCopy())
+		o.put(o.tls.Cluster.DeepCopy())
 		o.signs()
 	})
 }

@@ -65,7 +65,7 @@ func (o *running) sign() {
 	asked.Object["status"] = map[string]any{
 		"certificate": base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})),
 	}
-	o.writeSecret(asked)
+	o.put(asked)
 }
 
 func TestCertManager_SlowIssuer(t *testing.T) {

@@ -122,11 +122,11 @@ func rejecting(name string) func(*corev1.Secret) error {
 func TestSecret_LabelsRestoredWithoutReissue(t *testing.T) {
 	t.Parallel()
 	o := served(t).run()
-	before, s := o.reuseOrIssueKeyPair(), o.secret("dns-etcd")
+	before, s := o.pair(), o.secret("dns-etcd")
 	s.Labels[metadata.ManagedByLabel] = "Helm"
-	o.writeSecret(s)
+	o.put(s)
 	o.pass()
-	if !hasOwnLabels(o.secret("dns-etcd")) || string(o.reuseOrIssueKeyPair().Cert) != string(before.Cert) {
+	if !hasOwnLabels(o.secret("dns-etcd")) || string(o.pair().Cert) != string(before.Cert) {
 		t.Errorf("the Secret has the labels %v, or another certificate", o.secret("dns-etcd").Labels)
 	}
 	o.says(v1alpha1.ConditionReady, "True AccessGiven")
@@ -143,9 +143,9 @@ func TestSecret_MutatingPolicy(t *testing.T) {
 	}
 	o.says(v1alpha1.ConditionActionRequired, "True SecretNotWritten: an admission policy or webhook overrides "+
 		"metadata.labels.app.kubernetes.io/managed-by on Secret dns-etcd")
-	before := o.reuseOrIssueKeyPair()
+	before := o.pair()
 	o.now = o.now.Add(300 * day)
-	if o.pass(); string(o.reuseOrIssueKeyPair().Cert) == string(before.Cert) {
+	if o.pass(); string(o.pair().Cert) == string(before.Cert) {
 		t.Error("the certificate was not renewed")
 	}
 }
@@ -180,7 +180,7 @@ func TestReconcile_RetriesWithBackoff(t *testing.T) {
 	o.admit = rejecting("dns-etcd")
 	u := o.get()
 	u.Generation, u.Spec.Secrets = u.Generation+1, []v1alpha1.UserSecret{{Name: "other"}}
-	o.writeSecret(u)
+	o.put(u)
 	o.pass()
 	o.says(v1alpha1.ConditionReady, "True AccessGiven: Secret other")
 }
@@ -221,11 +221,11 @@ func TestRenewal_BlockedSecretDoesNotBlockOthers(t *testing.T) {
 	o := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Secrets = []v1alpha1.UserSecret{{Name: "blocked"}, {Name: "dns-etcd"}}
 	}).run()
-	before := pkitest.Certificate(t, o.reuseOrIssueKeyPair())
+	before := pkitest.Certificate(t, o.pair())
 	o.admit, o.now = rejecting("blocked"), o.now.Add(300*day)
 	o.pass()
-	renewed := o.reuseOrIssueKeyPair()
-	if o.flood(10 * time.Second); pkitest.Certificate(t, renewed).Equal(before) || string(o.reuseOrIssueKeyPair().Cert) != string(renewed.Cert) {
+	renewed := o.pair()
+	if o.flood(10 * time.Second); pkitest.Certificate(t, renewed).Equal(before) || string(o.pair().Cert) != string(renewed.Cert) {
 		t.Error("the other Secret was not renewed exactly once")
 	}
 	if got := o.get().Status.CertificateExpires; !got.Time.Equal(before.NotAfter) {
@@ -243,7 +243,7 @@ func TestReconcile_WorkDoesNotGrowWithSecretSize(t *testing.T) {
 	work := func() float64 {
 		return testing.AllocsPerRun(3, func() { seen.storedKeyPairs(); seen.firstCertificateToExpire() })
 	}
-	usual, s, good := work(), seen.secrets["dns-etcd"], w.reuseOrIssueKeyPair()
+	usual, s, good := work(), seen.secrets["dns-etcd"], w.pair()
 	ca := pkitest.CA(t, "any", w.now)
 	for i := range 200 {
 		p := pkitest.Issue(t, ca, pki.Request{CommonName: "x", Client: true, Lifetime: time.Hour}, w.now)

@@ -18,7 +18,7 @@ func (o *running) editSecrets(change func(*v1alpha1.EtcdUserSpec)) {
 	u := o.get()
 	change(&u.Spec)
 	u.Generation++
-	o.writeSecret(u)
+	o.put(u)
 }
 
 func asTLS(s *v1alpha1.EtcdUserSpec) {

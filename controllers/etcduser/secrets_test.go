@@ -32,7 +32,7 @@ func served(t *testing.T, change ...func(*v1alpha1.EtcdUserSpec)) *world {
 // opens checks that the members accept the certificate in the Secret, and that the user accepts theirs.
 func (w *world) opens() {
 	w.t.Helper()
-	if err := w.tls.Bundle(state.ClientSide).Verify(w.reuseOrIssueKeyPair().Cert, x509.ExtKeyUsageClientAuth, w.now); err != nil {
+	if err := w.tls.Bundle(state.ClientSide).Verify(w.pair().Cert, x509.ExtKeyUsageClientAuth, w.now); err != nil {
 		w.t.Errorf("the members refuse the certificate: %v", err)
 	}
 	trusted, err := pki.ParseBundle(w.secret("dns-etcd").Data["ca.crt"])
@@ -50,7 +50,7 @@ func TestSecret_GrantsAccess(t *testing.T) {
 	w := served(t)
 	w.opens()
 	s := w.secret("dns-etcd")
-	if c := pkitest.Certificate(t, w.reuseOrIssueKeyPair()); c.Subject.CommonName != "web.dns" {
+	if c := pkitest.Certificate(t, w.pair()); c.Subject.CommonName != "web.dns" {
 		t.Errorf("the common name is %s, want web.dns", c.Subject.CommonName)
 	}
 	if !metav1.IsControlledBy(s, w.get()) {
@@ -119,16 +119,16 @@ func TestRenewal_AfterTwoThirdsOfLifetime(t *testing.T) {
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Certificate = &v1alpha1.UserCertificate{Lifetime: &metav1.Duration{Duration: 30 * day}}
 	})
-	first := w.reuseOrIssueKeyPair()
+	first := w.pair()
 	w.now = w.now.Add(19 * day)
 	w.reconcile()
-	if string(w.reuseOrIssueKeyPair().Cert) != string(first.Cert) {
+	if string(w.pair().Cert) != string(first.Cert) {
 		t.Error("it was renewed after 19 of 30 days")
 	}
 	w.now = w.now.Add(2 * day)
 	w.reconcile()
-	second := pkitest.Certificate(t, w.reuseOrIssueKeyPair())
-	if string(w.reuseOrIssueKeyPair().Cert) == string(first.Cert) || second.NotAfter.Before(w.now.Add(29*day)) {
+	second := pkitest.Certificate(t, w.pair())
+	if string(w.pair().Cert) == string(first.Cert) || second.NotAfter.Before(w.now.Add(29*day)) {
 		t.Errorf("after 21 of 30 days it expires at %s", second.NotAfter)
 	}
 	if got := w.get().Status.CertificateExpires; !got.Time.Equal(second.NotAfter) {
@@ -141,7 +141,7 @@ func TestCertificate_LifetimeCappedByCluster(t *testing.T) {
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Certificate = &v1alpha1.UserCertificate{Lifetime: &metav1.Duration{Duration: 10000 * day}}
 	})
-	if c := pkitest.Certificate(t, w.reuseOrIssueKeyPair()); c.NotAfter.After(w.now.Add(365 * day)) {
+	if c := pkitest.Certificate(t, w.pair()); c.NotAfter.After(w.now.Add(365 * day)) {
 		t.Errorf("the certificate expires at %s, but the cluster allows one year", c.NotAfter)
 	}
 }
@@ -150,25 +150,25 @@ func TestSecret_RepairedAndPrunedToMatchSpec(t *testing.T) {
 	t.Parallel()
 	two := []v1alpha1.UserSecret{{Name: "dns-etcd"}, {Name: "second"}}
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) { s.Secrets = two })
-	before := w.reuseOrIssueKeyPair()
+	before := w.pair()
 	if err := w.Delete(t.Context(), w.secret("second")); err != nil {
 		t.Fatal(err)
 	}
 	damaged := w.secret("dns-etcd")
 	damaged.Data["tls.crt"] = []byte("nonsense")
-	w.writeSecret(damaged)
+	w.put(damaged)
 	w.reconcile()
 	w.opens()
-	if s := w.secret("second"); s == nil || string(s.Data["tls.crt"]) != string(w.reuseOrIssueKeyPair().Cert) {
+	if s := w.secret("second"); s == nil || string(s.Data["tls.crt"]) != string(w.pair().Cert) {
 		t.Error("the two Secrets do not have the same certificate")
 	}
-	if string(w.reuseOrIssueKeyPair().Key) == string(before.Key) {
+	if string(w.pair().Key) == string(before.Key) {
 		t.Error("a certificate that is lost came back")
 	}
 	u := w.get()
 	u.Spec.Secrets = []v1alpha1.UserSecret{{Name: "dns-etcd", Type: new(v1alpha1.UserSecretTLS)}}
-	w.writeSecret(u)
-	kept := w.reuseOrIssueKeyPair()
+	w.put(u)
+	kept := w.pair()
 	w.reconcile()
 	if s := w.secret("dns-etcd"); s.Type != corev1.SecretTypeTLS || string(s.Data["tls.crt"]) != string(kept.Cert) {
 		t.Errorf("the Secret has type %s, or another certificate", s.Type)
@@ -197,13 +197,13 @@ func TestRotation_WaitsForUserSecrets(t *testing.T) {
 	if holds() != load() {
 		t.Error("a rotation would wait for a user that is up to date")
 	}
-	former, next := w.reuseOrIssueKeyPair(), pkitest.CA(t, "next", w.now)
+	former, next := w.pair(), pkitest.CA(t, "next", w.now)
 	w.rotate(func(a *certs.StoredCA) { a.Next = next })
 	if holds() == load() {
 		t.Error("a rotation would not wait for the user")
 	}
 	w.reconcile()
-	if holds() != load() || string(w.reuseOrIssueKeyPair().Cert) != string(former.Cert) {
+	if holds() != load() || string(w.pair().Cert) != string(former.Cert) {
 		t.Error("the user is behind, or got another certificate too early")
 	}
 	w.rotate(func(a *certs.StoredCA) {
@@ -233,11 +233,11 @@ func TestRotation_WaitsForUserSecrets(t *testing.T) {
 func TestCertificate_KeptWhileCAKeyIsLost(t *testing.T) {
 	t.Parallel()
 	w := served(t)
-	before := w.reuseOrIssueKeyPair()
+	before := w.pair()
 	w.rotate(func(a *certs.StoredCA) { a.Signer.Key = nil })
 	w.now = w.now.Add(300 * day)
 	w.expect("True AccessGiven: up to date")
-	if string(w.reuseOrIssueKeyPair().Cert) != string(before.Cert) {
+	if string(w.pair().Cert) != string(before.Cert) {
 		t.Error("the certificate has changed")
 	}
 	if err := w.Delete(t.Context(), w.secret("dns-etcd")); err != nil {

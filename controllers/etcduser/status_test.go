@@ -47,7 +47,7 @@ func TestStatus_WithdrawnUser(t *testing.T) {
 		},
 	} {
 		w := served(t)
-		w.writeSecret(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
+		w.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
 		if w.expect("False NotPermitted: "); !*w.get().Status.AllRights {
 			t.Error("the status hides that the certificate still grants full access")
 		}
@@ -98,17 +98,17 @@ func TestRenewal_RequestedOnClusterOrUser(t *testing.T) {
 	t.Parallel()
 	asked := map[string]string{v1alpha1.AnnotationRenewCertificates: start.Add(time.Hour).Format(time.RFC3339)}
 	for on, annotate := range map[string]func(*world){
-		"cluster": func(w *world) { w.tls.Cluster.Annotations = asked; w.writeSecret(w.tls.Cluster) },
-		"user":    func(w *world) { u := w.get(); u.Annotations = asked; w.writeSecret(u) },
+		"cluster": func(w *world) { w.tls.Cluster.Annotations = asked; w.put(w.tls.Cluster) },
+		"user":    func(w *world) { u := w.get(); u.Annotations = asked; w.put(u) },
 	} {
 		o := served(t).run()
 		annotate(o.world)
-		before := o.reuseOrIssueKeyPair()
+		before := o.pair()
 		if again := o.pass(); again != time.Hour || o.written > 0 {
 			t.Errorf("%s: %d writes an hour early, and the next reconcile is in %s", on, o.written, again)
 		}
 		o.now = o.now.Add(time.Hour)
-		if o.flood(10 * time.Second); o.written != 1 || string(o.reuseOrIssueKeyPair().Key) == string(before.Key) {
+		if o.flood(10 * time.Second); o.written != 1 || string(o.pair().Key) == string(before.Key) {
 			t.Errorf("%s: %d writes, want one with a new key", on, o.written)
 		}
 	}
@@ -119,7 +119,7 @@ func TestRenewal_InvalidRequestIsReported(t *testing.T) {
 	w := served(t)
 	u := w.get()
 	u.Annotations = map[string]string{v1alpha1.AnnotationRenewCertificates: "now"}
-	w.writeSecret(u)
+	w.put(u)
 	w.expect("True AccessGiven: is ignored: set it to a timestamp")
 }
 
@@ -134,13 +134,13 @@ func TestSecret_MetadataFollowsSpec(t *testing.T) {
 		t.Fatalf("the Secret has the labels %v and the annotations %v", s.Labels, s.Annotations)
 	}
 	s.Annotations["theirs"] = "stays"
-	w.writeSecret(s)
+	w.put(s)
 	if writes, _ := w.reconcile(); writes > 0 {
 		t.Errorf("an annotation of another tool costs %d requests", writes)
 	}
 	u := w.get()
 	u.Spec.Secrets = nil
-	w.writeSecret(u)
+	w.put(u)
 	w.reconcile()
 	if s = w.secret("dns-etcd"); fmt.Sprint(s.Annotations) != "map[theirs:stays]" || len(s.Labels) != len(ownLabels()) {
 		t.Errorf("the Secret is left with the labels %v and the annotations %v", s.Labels, s.Annotations)

@@ -145,8 +145,8 @@ func (w *world) secret(name string) *corev1.Secret {
 	return s
 }
 
-// reuseOrIssueKeyPair is the certificate of the Secret with the default name.
-func (w *world) reuseOrIssueKeyPair() pki.Pair {
+// pair is the certificate of the Secret with the default name.
+func (w *world) pair() pki.Pair {
 	w.t.Helper()
 	s := w.secret(w.user.Name + "-etcd")
 	if s == nil {
@@ -155,8 +155,8 @@ func (w *world) reuseOrIssueKeyPair() pki.Pair {
 	return pki.Pair{Cert: s.Data["tls.crt"], Key: s.Data["tls.key"]}
 }
 
-// writeSecret replaces an object, or creates it.
-func (w *world) writeSecret(obj client.Object) {
+// put replaces an object, or creates it.
+func (w *world) put(obj client.Object) {
 	w.t.Helper()
 	has, _ := obj.DeepCopyObject().(client.Object)
 	if err := w.Get(w.t.Context(), client.ObjectKeyFromObject(obj), has); err != nil {
@@ -174,6 +174,6 @@ func (w *world) rotate(change func(*certs.StoredCA)) {
 	a := w.tls.Authorities[state.ClientSide]
 	change(&a)
 	w.tls.Authorities[state.ClientSide] = a
-	w.writeSecret(w.tls.Authority(state.ClientSide))
-	w.writeSecret(w.tls.Certificate(state.ClientCertificate))
+	w.put(w.tls.Authority(state.ClientSide))
+	w.put(w.tls.Certificate(state.ClientCertificate))
 }

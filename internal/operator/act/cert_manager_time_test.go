@@ -147,13 +147,13 @@ func (i *companyIssuer) issue(secret string, request *unstructured.Unstructured,
 	}
 	leaf := pkitest.Sign(i.t, i.ca, template)
 	i.issued++
-	i.optimisticWriteFunc(secret, request, map[string][]byte{
+	i.store(secret, request, map[string][]byte{
 		corev1.TLSCertKey: slices.Concat(leaf.Cert, i.ca.Cert), corev1.TLSPrivateKeyKey: leaf.Key, "ca.crt": i.root.Cert,
 	})
 }
 
-// optimisticWriteFunc preserves existing owner references.
-func (i *companyIssuer) optimisticWriteFunc(secret string, request *unstructured.Unstructured, data map[string][]byte) {
+// store preserves existing owner references.
+func (i *companyIssuer) store(secret string, request *unstructured.Unstructured, data map[string][]byte) {
 	labels, _, _ := unstructured.NestedStringMap(request.Object, "spec", "secretTemplate", "labels")
 	s := &corev1.Secret{Type: corev1.SecretTypeTLS, Data: data}
 	s.Namespace, s.Name, s.Labels = "shop", secret, labels
