@@ -68,27 +68,25 @@ func TestAdvice_PolicyRefusesFormerClass(t *testing.T) {
 	p.awaitClass()
 }
 
-func TestAdvice_LaterDefaultClass(t *testing.T) {
-	for name, row := range map[string]struct {
-		spec   specEdit
-		nodes  string
-		event  func(*nodePool)
-		action reasons.Action
-	}{
-		"a repair":     {requireZones, "abc", nodeHangs, reasons.AddNodeBeforeReplacing},
-		"a separation": {defaultPlacement, "aa", userEdits(requireNodes), reasons.AddNodeToSeparate},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p := poolAtRest(t, zonal(row.nodes), 3, row.spec)
-			p.kube.startAutoscaler(atMinimum)
-			inTurn(defaultClassIsAdded, row.event)(p)
-			p.follow(advice.Follows(t, row.action), func(string) {
-				p.shows("the default PriorityClass is higher")
-				nodeIsAdded(p)
-			})
-			if n := p.seen.faults[voterPreempted]; n > 0 {
-				t.Errorf("%d voters were preempted", n)
-			}
-		})
+func TestAdvice_LaterDefaultClassHoldsRepair(t *testing.T) {
+	p := poolAtRest(t, zonal("abc"), 3, requireZones)
+	p.followUnderLaterDefault(advice.Follows(t, reasons.AddNodeBeforeReplacing), nodeHangs)
+}
+
+func TestAdvice_LaterDefaultClassHoldsSeparation(t *testing.T) {
+	p := poolAtRest(t, zonal("aa"), 3, defaultPlacement)
+	p.followUnderLaterDefault(advice.Follows(t, reasons.AddNodeToSeparate), userEdits(requireNodes))
+}
+
+// followUnderLaterDefault adds a global default PriorityClass, causes the event, and adds the node that the status asks for.
+func (p *nodePool) followUnderLaterDefault(proof *advice.Proof, event func(*nodePool)) {
+	p.kube.startAutoscaler(atMinimum)
+	inTurn(defaultClassIsAdded, event)(p)
+	p.follow(proof, func(string) {
+		p.shows("the default PriorityClass is higher")
+		nodeIsAdded(p)
+	})
+	if n := p.seen.faults[voterPreempted]; n > 0 {
+		p.t.Errorf("%d voters were preempted", n)
 	}
 }
