@@ -29,6 +29,7 @@ func (w *world) forkHistory(archivedLater, writtenSince int) []string {
 		must(w.store.create(w.restoreCopy(pod)))
 	}
 	w.keepVolumes(before)
+	w.steps(int(w.dns.ttl / tickLength)) // the copies cannot resolve each other until the DNS cache expires
 	w.mustReach("the restored members serve", func() bool { return w.truth().quorate && w.cluster().Status.QuorumLoss != nil })
 	for range writtenSince {
 		w.writeOnce()
