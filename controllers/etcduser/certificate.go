@@ -26,8 +26,8 @@ const (
 // errUnsigned says that cert-manager has to sign a certificate first.
 var errUnsigned = errors.New("the certificate has not been requested from cert-manager yet")
 
-// wantedCertificate describes the certificate that the user's spec asks for. The lifetime is at most that of the
-// cluster's own certificates.
+// wantedCertificate describes the certificate that the user's spec asks for. The lifetime is at most the lifetime of
+// the cluster's own certificates.
 func wantedCertificate(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 	r := pki.Request{CommonName: permissions.Name(u), Client: true, Lifetime: certs.CertificateLifetime(c)}
 	algorithm := certs.KeyAlgorithm(c)

@@ -74,7 +74,7 @@ func (m Member) StoppedForDefragmentation() bool {
 	return m.Avoided && m.Defragmentations().Targets(string(m.CleanStop))
 }
 
-// VotersAwaitingHashCheck returns the healthy voters whose data has yet to be compared with the other members'.
+// VotersAwaitingHashCheck returns the healthy voters whose data has not been compared with the other members' yet.
 func (c *Cluster) VotersAwaitingHashCheck() []Member {
 	if c.VoterCount() < 2 {
 		return nil

@@ -3,7 +3,7 @@ package state
 import "time"
 
 // StopMargin is how long before a takeover's deadline the source etcd must be told to shut down. The kubelet takes two
-// seconds to kill it, and the clock of whoever stops it may be three seconds off.
+// seconds to kill it, and the clock of the machine that stops it may be three seconds off.
 const StopMargin = 5 * time.Second
 
 // EstimatedCopyTime estimates the time from when a takeover stops the source etcd's writes until the status asks to

@@ -71,8 +71,8 @@ func (e *Executor) enableDowngrade(ctx context.Context, c *state.Cluster, s step
 }
 
 // clientForMembershipChange connects to the member that should get the step's request. That is normally the leader,
-// whose view of who is connected counts. When the leader itself is to be removed, or does not answer the operator, it
-// is another voter, which forwards the change (server/etcdserver/server.go, configure and PromoteMember). Only the
+// whose view of the connected peers counts. When the leader itself is to be removed, or does not answer the operator,
+// it is another voter, which forwards the change (server/etcdserver/server.go, configure and PromoteMember). Only the
 // leader can hand over the leadership.
 func (e *Executor) clientForMembershipChange(c *state.Cluster, step steps.Step) (etcd.Client, error) {
 	leader := c.MemberByID(c.Etcd.Leader)

@@ -53,7 +53,7 @@ var operations = map[string]operationPrecedence{
 	v1alpha1.ReasonSavingRaftSnapshots: sharedStep,
 }
 
-// operationOf returns the reason that Ready and Progressing show. The argument reason is that of the first blocker or
+// operationOf returns the reason that Ready and Progressing show. The argument reason comes from the first blocker or
 // of the next step. If it is part of a larger operation, such as a rollout, the result is that operation's reason.
 func operationOf(c *state.Cluster, reason string, blockers reasons.Problems, degraded metav1.Condition) string {
 	switch {

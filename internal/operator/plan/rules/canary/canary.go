@@ -155,7 +155,7 @@ func canaryAmongStartingMembers(c *state.Cluster) string {
 	return ""
 }
 
-// restoreMustTryOtherMinorVersion reports whether a pending restore has yet to try the spec's etcd minor version, which
+// restoreMustTryOtherMinorVersion reports whether a pending restore has not tried the spec's etcd minor version, which
 // differs from the one in use and which the backup may need.
 func restoreMustTryOtherMinorVersion(c *state.Cluster) bool {
 	return restores.Pending(c) && c.Latch.Canaries.Failure == nil && templates.SpecValid(c) &&
