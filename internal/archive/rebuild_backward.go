@@ -57,7 +57,8 @@ type eventStack struct {
 func (s *eventStack) push(r Revision) error {
 	if len(s.chunk) >= chunkBytes {
 		datadir.NoteProgress()
-		s.packed = s2.EncodeSnappy(s.packed[:cap(s.packed)], s.chunk)
+		//nolint:staticcheck // S2 is deprecated, but Snappy needs up to 24 times the disk for a value that is rewritten
+		s.packed = s2.Encode(s.packed[:cap(s.packed)], s.chunk)
 		end := s.offsets[len(s.offsets)-1]
 		if _, err := s.file.WriteAt(s.packed, end); err != nil {
 			return err

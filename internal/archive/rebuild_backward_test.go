@@ -2,6 +2,9 @@ package archive
 
 import (
 	"bytes"
+	"encoding/binary"
+	"math/rand/v2"
+	"os"
 	"slices"
 	"testing"
 )
@@ -34,5 +37,26 @@ func TestReadBackward_LargeSegments(t *testing.T) {
 	})
 	if err != nil || next != 1 {
 		t.Errorf("%d events are missing (%v)", next-1, err)
+	}
+}
+
+// A merged segment with such writes unpacks to gigabytes, which the node's disk may not have.
+func TestEventStack_RewrittenValueTakesLittleDisk(t *testing.T) {
+	t.Parallel()
+	file, err := os.CreateTemp(t.TempDir(), "events-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = file.Close() }() // it is deleted next
+	stack, record := &eventStack{file: file, offsets: []int64{0}}, make([]byte, 4<<10)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(record) // it never fails
+	for n := int64(1); len(stack.offsets) == 1; n++ {
+		binary.PutVarint(record, n)
+		if err := stack.push(Revision{Number: n, Events: []Event{{Record: record}}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if size := stack.offsets[1]; size > chunkBytes/100 {
+		t.Errorf("a chunk of %d bytes takes %d in the file, want at most 1%%", chunkBytes, size)
 	}
 }
