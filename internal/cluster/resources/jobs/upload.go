@@ -22,6 +22,8 @@ const (
 	AnnotationUpload = "quorate.dev/upload"
 	// UploadLifetime is how long an upload exists, unless spec.restore names it.
 	UploadLifetime = 6 * time.Hour
+	// OriginSnapshotFile is how status.origin names a snapshot file as the source of the data. The plugin looks for it.
+	OriginSnapshotFile = "a snapshot file"
 
 	componentUpload = "upload"
 )

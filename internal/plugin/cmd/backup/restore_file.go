@@ -126,6 +126,9 @@ func (r fileRestore) prepareInPlace(ctx context.Context, name string, u *upload)
 	if err != nil {
 		return nil, err
 	}
+	if err := r.checkNoDeletedUpload(ctx, c); err != nil {
+		return nil, fmt.Errorf("nothing was changed: %w", err)
+	}
 	u.Restore.Replaces, u.Former = &id, lasting(c.Spec.Restore)
 	if _, err := tryRestore(ctx, r.Plugin, cli.ChangeOptions{}, c, u.Restore); err != nil {
 		return nil, fmt.Errorf("nothing was changed: %w", err)

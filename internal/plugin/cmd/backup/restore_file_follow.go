@@ -8,10 +8,12 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
 	"github.com/quorate/quorate/internal/plugin/keyspace"
@@ -38,6 +40,11 @@ func (r fileRestore) resume(ctx context.Context, name string, u upload) (isRepea
 	case named && !isRepeat && !u.hasSwitched(c):
 		return false, fmt.Errorf("nothing was changed: %s is being restored from another file, or with other flags. Wait "+
 			"until that has finished. %s", name, describeCancel(c, u))
+	case !named && isRepeat && !strings.Contains(ptr.Deref(c.Status.Origin, ""), jobs.OriginSnapshotFile):
+		// The upload stays, or a script that retries would roll back.
+		return true, fmt.Errorf("nothing was changed: spec.restore was edited after the upload, and %s does not report "+
+			"%s as its source. Origin of the data: %s\nTo restore the file, run kubectl delete pvc %s -n %s, and repeat "+
+			"the command", name, r.file.path, view.Clean(ptr.Deref(c.Status.Origin, "unknown")), u.name, c.Namespace)
 	case r.options.DryRun:
 		fmt.Fprintf(r.Err, "An earlier command has left PVC %s. Without --dry-run, that is finished first.\n", u.name)
 		return isRepeat, nil
@@ -52,6 +59,26 @@ func (r fileRestore) resume(ctx context.Context, name string, u upload) (isRepea
 		r.printIfSwitched(c, u)
 	}
 	return isRepeat, r.cleanUp(ctx, c, u)
+}
+
+// checkNoDeletedUpload returns an error if spec.restore names a finished rollback from an upload that someone has
+// deleted. Without the upload's record, a repeated command cannot be told from a request for another rollback.
+func (r fileRestore) checkNoDeletedUpload(ctx context.Context, c *v1alpha1.EtcdCluster) error {
+	earlier := upload{name: snapshotPVC(c), uploadRecord: uploadRecord{Restore: c.Spec.Restore}}
+	if !strings.HasPrefix(earlier.name, c.Name+uploadInfix) || !earlier.isInPlace() || !earlier.hasSwitched(c) {
+		return nil
+	}
+	var pvc corev1.PersistentVolumeClaim
+	err := r.Source.Client.Get(ctx, r.Key(earlier.name), &pvc)
+	if !apierrors.IsNotFound(err) && pvc.DeletionTimestamp == nil {
+		return err
+	}
+	change, err := changeRestore(c, c.Spec.Restore, nil)
+	if err != nil {
+		return err
+	}
+	return fmt.Errorf("%s was already rolled back from the upload %s, which has been deleted. To roll back again, first "+
+		"put back your own spec.restore, or remove the field: %s", c.Name, earlier.name, change.Command())
 }
 
 // printIfSwitched says that this run changes no data. The upload may be weeks old, and the user may expect a rollback.

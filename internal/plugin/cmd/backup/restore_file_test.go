@@ -130,6 +130,67 @@ func TestRestoreFile_LateRepeatSaysThatNothingIsRestored(t *testing.T) {
 	}
 }
 
+// leaveUpload requests a rollback without waiting for it, and returns the PVC of the upload.
+func (w *fileWorld) leaveUpload() client.Object {
+	w.t.Helper()
+	_, err := w.restore(w.t.Context(), append([]string{"--no-wait"}, inPlace...)...)
+	w.must(err)
+	return w.uploadObjects()[0]
+}
+
+func (w *fileWorld) setRestore(r *v1alpha1.RestoreSpec) {
+	c := w.cluster()
+	c.Spec.Restore = r
+	w.must(w.api.Update(w.t.Context(), c))
+}
+
+func TestRestoreFile_DeletedUploadCausesNoSecondRollback(t *testing.T) {
+	w := newFileWorld(t, servingCluster())
+	pvc := w.leaveUpload()
+	w.reconcile()
+	w.must(w.api.Delete(t.Context(), pvc))
+	said, err := w.restore(t.Context(), inPlace...)
+	if err == nil || w.restores != 1 || !strings.Contains(said, `{"spec":{"restore":null}}`) {
+		t.Fatalf("%d restores; said:\n%s", w.restores, said)
+	}
+	w.setRestore(nil)
+	w.restores = 0
+	said, _ = w.restore(t.Context(), inPlace...)
+	w.requireFinished(nil, said)
+}
+
+func TestRestoreFile_RepeatFailsIfTheDataIsNotTheFiles(t *testing.T) {
+	w := newFileWorld(t, servingCluster())
+	w.stalled = true
+	pvc := w.leaveUpload()
+	w.setRestore(servingCluster().Spec.Restore)
+	c := w.cluster()
+	c.Status.ClusterID, c.Status.Origin = new("3c"), new("recovered from PVC demo-0")
+	w.must(w.api.Status().Update(t.Context(), c))
+	w.stalled = false
+	for range 2 { // a script that retries must not roll back
+		said, err := w.restore(t.Context(), inPlace...)
+		if err == nil || w.restores != 0 || !strings.Contains(said, "kubectl delete pvc "+pvc.GetName()) {
+			t.Fatalf("%d restores; said:\n%s", w.restores, said)
+		}
+	}
+	w.must(w.api.Delete(t.Context(), pvc))
+	said, _ := w.restore(t.Context(), inPlace...)
+	w.requireFinished(servingCluster().Spec.Restore, said)
+}
+
+func TestRestoreInPlace_KeepsIfEmptyAfterAnUnfinishedFile(t *testing.T) {
+	w := newFileWorld(t, servingCluster())
+	w.stalled = true
+	w.leaveUpload()
+	said, err := w.run(t.Context(), append([]string{"--archive=demo", "--no-check", "--no-wait"}, inPlace...)...)
+	w.must(err)
+	if left := lasting(w.cluster().Spec.Restore); !reflect.DeepEqual(left, servingCluster().Spec.Restore) ||
+		strings.Contains(said, `"restore":null`) {
+		t.Errorf("the rollback ends with spec.restore %+v; said:\n%s", left, said)
+	}
+}
+
 func TestRestoreFile_ChangesNothing(t *testing.T) {
 	refuse := func(refusedVerb string, kind client.Object, message string) func(*fileWorld) {
 		return func(w *fileWorld) {

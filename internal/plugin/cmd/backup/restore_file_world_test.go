@@ -137,7 +137,7 @@ func (w *fileWorld) reconcile() {
 	if r != nil && r.From.Snapshot != nil && ptr.Equal(r.Replaces, c.Status.ClusterID) && !w.stalled {
 		w.must(w.api.Get(w.t.Context(), w.plugin.Key(r.From.Snapshot.Destination.Volume.ClaimName), &corev1.PersistentVolumeClaim{}))
 		w.restores++
-		c.Status.ClusterID, c.Status.Origin = new(ptr.Deref(c.Status.ClusterID, "")+"f"), new("restored")
+		c.Status.ClusterID, c.Status.Origin = new(ptr.Deref(c.Status.ClusterID, "")+"f"), new("restored from "+jobs.OriginSnapshotFile)
 		meta.SetStatusCondition(&c.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue})
 	}
 	w.must(w.api.Status().Update(w.t.Context(), c))
@@ -156,10 +156,15 @@ var inPlace = []string{"--in-place", "--leased-keys=drop", "--yes"}
 
 // restore runs the command for demo, and returns all that it printed.
 func (w *fileWorld) restore(ctx context.Context, flags ...string) (string, error) {
+	return w.run(ctx, append([]string{"--file=" + w.file}, flags...)...)
+}
+
+// run is restore without --file.
+func (w *fileWorld) run(ctx context.Context, flags ...string) (string, error) {
 	said := &clitest.Buffer{}
 	w.plugin.Streams = cli.Streams{In: strings.NewReader("no\n"), Out: said, Err: said}
 	cmd := NewRestoreCommand(w.plugin)
-	cmd.SetArgs(append([]string{"demo", "--file=" + w.file}, flags...))
+	cmd.SetArgs(append([]string{"demo"}, flags...))
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true
 	err := cmd.ExecuteContext(ctx)
 	return fmt.Sprintf("%s%v", said, err), err

@@ -20,7 +20,8 @@ import (
 func rollBack(
 	ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, c *v1alpha1.EtcdCluster, wanted *v1alpha1.RestoreSpec,
 ) error {
-	wanted.IfEmpty = keptIfEmpty(c.Spec.Restore, wanted)
+	former := restoreBeforeUpload(ctx, p, c)
+	wanted.IfEmpty = keptIfEmpty(former, wanted)
 	begin, err := tryRestore(ctx, p, o, c, wanted)
 	if apierrors.IsInvalid(err) && wanted.IfEmpty != nil { // an older CRD rejects it beside replaces
 		wanted.IfEmpty = nil
@@ -29,7 +30,7 @@ func rollBack(
 	if err != nil {
 		return fmt.Errorf("nothing was changed. If a field is unknown, upgrade the operator: %w", err)
 	}
-	end, err := changeRestore(c, wanted, lasting(c.Spec.Restore))
+	end, err := changeRestore(c, wanted, lasting(former))
 	if err != nil {
 		return err
 	}

@@ -21,6 +21,9 @@ import (
 	"github.com/quorate/quorate/internal/plugin/helperpod"
 )
 
+// uploadInfix follows the cluster's name in the name of an upload.
+const uploadInfix = "-upload-"
+
 // upload is a snapshot file on a temporary PVC. A Job owns the PVC and makes it expire, until spec.restore names the
 // PVC. From then on, the EtcdCluster owns it.
 type upload struct {
@@ -51,7 +54,7 @@ func newUpload(cluster, path string, leasedKeys *v1alpha1.LeasedKeys) upload {
 
 // rename chooses a new name. No two uploads share one, so that no command restores another's file.
 func (u *upload) rename(cluster string) {
-	u.name = cluster + "-upload-" + rand.String(5)
+	u.name = cluster + uploadInfix + rand.String(5)
 	u.Restore.From.Snapshot.Destination.Volume = &v1alpha1.VolumeDestination{ClaimName: u.name}
 }
 
@@ -77,13 +80,26 @@ func findUploads(ctx context.Context, p *cli.Plugin, cluster string) ([]upload, 
 	return found, nil
 }
 
-func (u upload) isNamedBy(c *v1alpha1.EtcdCluster) bool {
+// snapshotPVC returns the name of the PVC from which spec.restore reads a snapshot file; empty if there is none.
+func snapshotPVC(c *v1alpha1.EtcdCluster) string {
 	if c.Spec.Restore == nil || c.Spec.Restore.From.Snapshot == nil {
-		return false
+		return ""
 	}
-	volume := c.Spec.Restore.From.Snapshot.Destination.Volume
-	return volume != nil && volume.ClaimName == u.name
+	return ptr.Deref(c.Spec.Restore.From.Snapshot.Destination.Volume, v1alpha1.VolumeDestination{}).ClaimName
 }
+
+// restoreBeforeUpload returns spec.restore, or the value that an unfinished restore --file --in-place would put back.
+func restoreBeforeUpload(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster) *v1alpha1.RestoreSpec {
+	uploads, _ := findUploads(ctx, p, c.Name) // a rollback from an archive needs no permission for PVCs
+	for _, u := range uploads {
+		if u.isInPlace() && u.isNamedBy(c) {
+			return u.Former
+		}
+	}
+	return c.Spec.Restore
+}
+
+func (u upload) isNamedBy(c *v1alpha1.EtcdCluster) bool { return snapshotPVC(c) == u.name }
 
 func (u upload) isOwnedBy(c *v1alpha1.EtcdCluster) bool {
 	return slices.ContainsFunc(u.owners, func(owner metav1.OwnerReference) bool { return owner.UID == c.UID })

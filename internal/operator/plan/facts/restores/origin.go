@@ -39,7 +39,7 @@ func describeDataSource(r *state.Reseed) (verb, source string) {
 	case r.Kind() == state.KindTakeover:
 		return "taken over", state.Abbreviate(r.Restore.Adopt.Endpoints)
 	case r.Restore.Asked.From.Snapshot != nil:
-		return "restored", "a snapshot file"
+		return "restored", jobs.OriginSnapshotFile
 	default:
 		return "restored", jobs.DescribeLocation(r.Restore.Archive)
 	}
