@@ -59,6 +59,7 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name s
 	fmt.Fprint(p.Out, planText(chosen))
 	if underWay := whyUnderWay(c, chosen, o.leasedKeys); underWay != "" {
 		fmt.Fprintln(p.Err, underWay)
+		p.WarnIfPaused(c)
 		if o.DryRun || o.NoWait {
 			return nil
 		}

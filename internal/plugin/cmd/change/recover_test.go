@@ -104,6 +104,17 @@ func TestRecover_Repeated(t *testing.T) {
 	}
 }
 
+func TestRecover_RepeatedWhilePaused(t *testing.T) {
+	c := lost()
+	c.Spec.Paused = new(true)
+	c.Spec.Recovery = &v1alpha1.RecoverySpec{QuorumLossID: c.Status.QuorumLoss.ID, ConfirmMissing: []string{"demo-2"}}
+	p, said := clitest.New(t, c, "")
+	err := recoverCluster(t.Context(), p, recoverOptions{ChangeOptions: noWait}, "demo")
+	if err != nil || !strings.Contains(said.String(), "demo is paused") {
+		t.Errorf("error %v, want a warning about the pause in:\n%s", err, said)
+	}
+}
+
 func TestRecover_RepeatedAfterTheEnd(t *testing.T) {
 	c := clitest.Demo()
 	c.Spec.Recovery = &v1alpha1.RecoverySpec{QuorumLossID: "bf3e4140961f62b0"}
