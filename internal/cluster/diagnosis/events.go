@@ -12,18 +12,18 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// LastWarning returns the latest warning event of an object. An event only adds detail to a message, so an error gives
+// LastWarning returns the latest warning event of a Pod. An event only adds detail to a message, so an error gives
 // an empty result.
 //
-// FailedScheduling yields to any other warning, which a Pod gets once it has a node. The times do not show that order,
-// because only the scheduler's have fractions of a second.
-func (r Reader) LastWarning(ctx context.Context, namespace string, object types.UID) string {
-	events := r.warnings(ctx, namespace, object)
+// Once the Pod has a node, FailedScheduling yields to any other warning. The times do not show that order, because only
+// the scheduler's have fractions of a second.
+func (r Reader) LastWarning(ctx context.Context, namespace string, pod types.UID, hasNode bool) string {
+	events := r.warnings(ctx, namespace, pod)
 	if len(events) == 0 {
 		return ""
 	}
 	isScheduling := func(e eventsv1.Event) bool { return e.Reason == "FailedScheduling" }
-	if others := slices.DeleteFunc(slices.Clone(events), isScheduling); len(others) > 0 {
+	if others := slices.DeleteFunc(slices.Clone(events), isScheduling); hasNode && len(others) > 0 {
 		events = others
 	}
 	last := slices.MaxFunc(events, func(a, b eventsv1.Event) int { return lastSeen(a).Compare(lastSeen(b)) })

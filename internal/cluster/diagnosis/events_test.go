@@ -34,16 +34,19 @@ func TestLastWarning(t *testing.T) {
 	full, tainted := scheduling("full", time.Millisecond), scheduling("tainted", 2*time.Millisecond)
 	attach := eventsv1.Event{Reason: "FailedAttachVolume", Note: "Multi-Attach error", DeprecatedLastTimestamp: metav1.NewTime(second)}
 	mount := eventsv1.Event{Reason: "FailedMount", Note: "timed out", DeprecatedLastTimestamp: metav1.NewTime(second.Add(time.Minute))}
+	audit := eventsv1.Event{Reason: "PolicyViolation", Note: "no label", EventTime: metav1.NewMicroTime(second)}
 	for name, row := range map[string]struct {
-		events []eventsv1.Event
-		want   string
+		events  []eventsv1.Event
+		hasNode bool
+		want    string
 	}{
-		"no warning":                    {nil, ""},
-		"a Pod without a node":          {[]eventsv1.Event{full, tainted}, "FailedScheduling: tainted"},
-		"scheduled in the same second":  {[]eventsv1.Event{full, attach, tainted}, "FailedAttachVolume: Multi-Attach error"},
-		"the latest of the other kinds": {[]eventsv1.Event{attach, mount, full}, "FailedMount: timed out"},
+		"no warning":                    {nil, true, ""},
+		"a Pod without a node":          {[]eventsv1.Event{audit, full, tainted}, false, "FailedScheduling: tainted"},
+		"scheduled in the same second":  {[]eventsv1.Event{full, attach, tainted}, true, "FailedAttachVolume: Multi-Attach error"},
+		"the latest of the other kinds": {[]eventsv1.Event{attach, mount, full}, true, "FailedMount: timed out"},
 	} {
-		if got := diagnosis.New(eventReader{events: row.events}).LastWarning(t.Context(), "shop", "uid"); got != row.want {
+		got := diagnosis.New(eventReader{events: row.events}).LastWarning(t.Context(), "shop", "uid", row.hasNode)
+		if got != row.want {
 			t.Errorf("%s: got %q, want %q", name, got, row.want)
 		}
 	}

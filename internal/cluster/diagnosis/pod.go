@@ -66,7 +66,7 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 func (r Reader) Uncreated(ctx context.Context, namespace string, pod types.UID, age time.Duration) *reasons.Problem {
 	warning := ""
 	if age > usualStart {
-		warning = r.LastWarning(ctx, namespace, pod)
+		warning = r.LastWarning(ctx, namespace, pod, true)
 	}
 	p := reasons.OfUncreated(warning)
 	switch {

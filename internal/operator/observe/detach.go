@@ -21,6 +21,6 @@ func (o *Observer) findPodsAwaitingVolumeDetach(ctx context.Context, c *state.Cl
 		if p == nil || m.Volume == nil || p.Waiting != member.ReasonContainerCreating || c.Now.Sub(p.Created) < usualMount {
 			continue
 		}
-		p.AwaitsDetach = reasons.AwaitsDetach(diagnosis.New(o.Live).LastWarning(ctx, c.Object.Namespace, p.UID))
+		p.AwaitsDetach = reasons.AwaitsDetach(diagnosis.New(o.Live).LastWarning(ctx, c.Object.Namespace, p.UID, true))
 	}
 }

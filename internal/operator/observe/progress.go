@@ -124,7 +124,7 @@ func (o *Observer) readProgress(ctx context.Context, c *state.Cluster) {
 	}
 	for _, m := range c.Members {
 		if m.Pod != nil && !m.Pod.Ready {
-			m.Pod.LastWarning = diagnosis.New(o.Live).LastWarning(ctx, c.Object.Namespace, m.Pod.UID)
+			m.Pod.LastWarning = diagnosis.New(o.Live).LastWarning(ctx, c.Object.Namespace, m.Pod.UID, m.Pod.Node != "")
 		}
 	}
 }
