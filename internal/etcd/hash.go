@@ -44,7 +44,7 @@ func (c *memberClient) HashWrite(ctx context.Context, revision int64) (uint32, e
 	stream, err := etcdserverpb.NewWatchClient(c.etcd.ActiveConnection()).Watch(ctx)
 	if err == nil {
 		all := &etcdserverpb.WatchCreateRequest{Key: []byte{0}, RangeEnd: []byte{0}, StartRevision: revision, Fragment: true}
-		err = stream.Send(&etcdserverpb.WatchRequest{
+		_ = stream.Send(&etcdserverpb.WatchRequest{ // Recv returns the cause of a failure
 			RequestUnion: &etcdserverpb.WatchRequest_CreateRequest{CreateRequest: all},
 		})
 	}

@@ -113,11 +113,9 @@ func watchFrom(ctx context.Context, conn *grpc.ClientConn, revision int64) (etcd
 	all := &etcdserverpb.WatchCreateRequest{
 		Key: []byte{0}, RangeEnd: []byte{0}, StartRevision: revision, Fragment: true,
 	}
-	if err := stream.Send(&etcdserverpb.WatchRequest{
+	_ = stream.Send(&etcdserverpb.WatchRequest{ // Recv returns the cause of a failure
 		RequestUnion: &etcdserverpb.WatchRequest_CreateRequest{CreateRequest: all},
-	}); err != nil {
-		return nil, fmt.Errorf("watch etcd: %w", err)
-	}
+	})
 	return stream, nil
 }
 
