@@ -193,7 +193,7 @@ e2e-permissions: #- Check that the operator used all its permissions in the part
 
 # The released operator is built from the Git history, with its own libraries. The test deletes the CRDs, and with them
 # all clusters, so it runs on the second local Kubernetes.
-RELEASED := c12bacc9
+RELEASED := a55654a3
 RELEASED_DIR := $(QUORATE_CACHE)/released-$(RELEASED)
 UPGRADE_DIR := $(CURDIR)/bin/e2e-upgrade
 manifests_of = $(MAKE) --silent --no-print-directory -C $(1) manifests IMG=$(2) QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) \
