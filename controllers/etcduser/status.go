@@ -94,7 +94,7 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 
 // writeStatus writes the status if it has changed, and emits an event if it shows another certificate.
 func (r *Reconciler) writeStatus(ctx context.Context, before *v1alpha1.EtcdUserStatus, u *v1alpha1.EtcdUser) error {
-	s := u.Status.DeepCopy() // an older CRD drops the fields that it does not know
+	s := &u.Status
 	if equality.Semantic.DeepEqual(before, s) {
 		return nil
 	}

@@ -22,7 +22,7 @@ var (
 	// Other defaults are explained in words, which may change without them.
 	standard = regexp.MustCompile(`\bDefault(?::|s to)? ([0-9A-Z][^ ]*?|true|false)[.,;]?(?: |$)`)
 	divider  = regexp.MustCompile(` \| `)
-	// entry is a field of the API reference, which earlier releases had in a table.
+	// entry is a field of the API reference.
 	entry = regexp.MustCompile("^\\* (`[^`]+`) \\((.*?)(?:, default `([^`]+)`)?\\): (.*)$")
 )
 
@@ -56,9 +56,7 @@ func read(page string) table {
 		}
 		cells := divider.Split(strings.Trim(line, "| "), -1)
 		name, meaning := cells[0], cells[len(cells)-1]
-		if _, field, found := strings.Cut(name, "destination."); found {
-			name = "`destination." + field // shared by several kinds, and listed under each by some releases
-		} else if strings.HasPrefix(section, "Etcd") {
+		if strings.HasPrefix(section, "Etcd") {
 			name += " of " + section
 		}
 		r := row{meaning: strings.TrimRight(sentence.FindString(meaning+"."), ".: ")}

@@ -170,16 +170,6 @@ func TestChart_NamesLabelsAndAnnotations(t *testing.T) {
 	}
 }
 
-// With --reuse-values, Helm gives the new chart the old chart's values, which lack newer keys.
-func TestChart_ValuesOfFirstRelease(t *testing.T) {
-	want := render(t, chart, operatorNamespace)
-	got := render(t, chart, operatorNamespace, "--set=nameOverride=null,fullnameOverride=null,serviceAccount=null,"+
-		"deploymentLabels=null,deploymentAnnotations=null,metrics=null")
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("(-with all values +without the new ones):\n%s", diff)
-	}
-}
-
 func TestChart_SizeLimits(t *testing.T) {
 	info, err := os.Stat(packaged(t))
 	if err != nil {

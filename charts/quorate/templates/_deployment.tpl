@@ -9,8 +9,7 @@ quorate.configure applies the values to the operator's Deployment. It renders no
 {{- $container := first $pod.containers }}
 {{- $_ := set $spec "replicas" $values.replicas }}
 {{- $metadata := .deployment.metadata }}
-{{- /* With --reuse-values, values added since the installed chart version are missing. */}}
-{{- $_ := set $metadata "labels" (merge $metadata.labels (default (dict) $values.deploymentLabels)) }}
+{{- $_ := set $metadata "labels" (merge $metadata.labels $values.deploymentLabels) }}
 {{- with $values.deploymentAnnotations }}
 {{- $_ := set $metadata "annotations" . }}
 {{- end }}
@@ -61,12 +60,12 @@ quorate.args are the flags derived from the values, as a YAML list.
 {{- with .Values.defaultPeerAddresses }}
 {{- $args = append $args (printf "--default-peer-addresses=%s" .) }}
 {{- end }}
-{{- $tls := default (dict) (.Values.metrics).tls }}
+{{- $tls := .Values.metrics.tls }}
 {{- with $tls.minVersion }}
 {{- $args = append $args (printf "--tls-min-version=%s" .) }}
 {{- end }}
 {{- with $tls.cipherSuites }}
-{{- if eq (default "" $tls.minVersion) "VersionTLS13" }}
+{{- if eq $tls.minVersion "VersionTLS13" }}
 {{- fail "metrics.tls.cipherSuites applies only to TLS 1.2: remove it, or set metrics.tls.minVersion to VersionTLS12" }}
 {{- else if not (contains "_RSA_" (join "," .)) }}
 {{- fail "the metrics certificate has an RSA key: add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to metrics.tls.cipherSuites" }}

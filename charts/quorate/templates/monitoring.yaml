@@ -1,10 +1,9 @@
 {{- /* The objects of config/prometheus for the Prometheus operator, and the dashboards of config/grafana. */ -}}
 {{- $monitoring := .Values.monitoring }}
 {{- $place := dict "root" . "namespace" .Release.Namespace "operator" .Release.Namespace }}
-{{- /* helm upgrade --reuse-values leaves out the defaults of new values. */}}
-{{- $token := $monitoring.operator.tokenSecret | default dict }}
+{{- $token := $monitoring.operator.tokenSecret }}
 {{- $scraper := include "quorate.name" (dict "root" . "name" "quorate-metrics") }}
-{{- $secret := $token.create | default false | ternary $scraper $token.name }}
+{{- $secret := $token.create | ternary $scraper $token.name }}
 {{- range $what, $file := dict "operator" "operator_monitor" "members" "member_monitor" "alerts" "alerts" }}
 {{- if (get $monitoring $what).enabled }}
 {{- $object := $.Files.Get (printf "files/prometheus/%s.yaml" $file) | fromYaml }}

@@ -16,7 +16,7 @@
 {{- include "quorate.configure" (dict "root" $ "deployment" $object) }}
 {{- end }}
 {{- if eq $object.kind "ServiceAccount" }}
-{{- with (default (dict) $.Values.serviceAccount).annotations }}
+{{- with $.Values.serviceAccount.annotations }}
 {{- $_ := set $object.metadata "annotations" . }}
 {{- end }}
 {{- end }}

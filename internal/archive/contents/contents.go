@@ -83,7 +83,7 @@ type Backup struct {
 type Check struct {
 	// State describes the state that would be restored.
 	State string `json:"state,omitempty"`
-	// Lineage and Revision identify it. Earlier releases do not report them.
+	// Lineage and Revision identify it.
 	Lineage  string `json:"lineage,omitempty"`
 	Revision int64  `json:"revision,omitempty"`
 	// Refusal says why the restore would be refused, and names the nearest states.

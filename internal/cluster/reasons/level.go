@@ -55,7 +55,7 @@ const (
 	AsDetail
 	// InFull adds it to the message.
 	InFull
-	// WhileIdle adds its first sentence while the operator has nothing to do, for released plugins and scripts.
+	// WhileIdle adds its first sentence while the operator has nothing to do, for scripts that read Progressing.
 	WhileIdle
 )
 
@@ -75,8 +75,7 @@ var levels = map[Level]Effects{
 func (l Level) Effects() Effects { return levels[l] }
 
 // LevelOf returns the level of an entry of status.waits. The status stores no level, so it comes from the reason's row,
-// also for a variant with another level, and for a status from an older operator. See Cause.MayBeNotice for the
-// exception.
+// also for a variant with another level. See Cause.MayBeNotice for the exception.
 func LevelOf(w v1alpha1.Wait) Level {
 	cause := Of(w.Reason)
 	if cause.MayBeNotice && !Due(w) {

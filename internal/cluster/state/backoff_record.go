@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// countSuffix names the key of a backoff's count. The count has its own key, because earlier releases would read a
-// third word in the value as a part of the target.
+// countSuffix names the key of a backoff's count. The count has its own key, because the target takes up the
+// rest of the value.
 const countSuffix = "-count"
 
 // WithBackoff returns annotations, or a ConfigMap's data, with the record under the key. A zero record adds nothing.

@@ -11,8 +11,7 @@ import (
 )
 
 // readStorageClasses checks whether the StorageClasses of the volumes that Pods wait for exist. This is only for
-// messages, so an operator that cannot read them, such as one with the permissions of an earlier release, continues
-// without them.
+// messages, so an operator that cannot read them continues without them.
 func (o *Observer) readStorageClasses(ctx context.Context, c *state.Cluster) {
 	missing := map[string]bool{}
 	for _, v := range volumesOfUnscheduledPods(c, func(why string) bool { return why != "" }) {

@@ -7,8 +7,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -51,22 +49,7 @@ var countedPerService = []corev1.ResourceName{
 	corev1.ResourceServices, "count/services", "count/endpoints", "count/endpointslices.discovery.k8s.io",
 }
 
-// QuotasForbidden reports whether the operator lacks permission to list ResourceQuotas. It asks the API server, because
-// a cache without that permission would block forever.
-func QuotasForbidden(ctx context.Context, live client.Reader, namespaces []string) bool {
-	if len(namespaces) == 0 {
-		namespaces = []string{metav1.NamespaceAll}
-	}
-	return slices.ContainsFunc(namespaces, func(ns string) bool {
-		return apierrors.IsForbidden(live.List(ctx, &corev1.ResourceQuotaList{}, client.InNamespace(ns), client.Limit(1)))
-	})
-}
-
 func (o *Observer) readServiceQuotas(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	c.QuotasUnknown = o.QuotasForbidden
-	if c.QuotasUnknown {
-		return nil
-	}
 	var quotas corev1.ResourceQuotaList
 	if err := reader.List(ctx, &quotas, client.InNamespace(c.Object.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list the ResourceQuotas: %w", err)

@@ -36,10 +36,6 @@ func TestObjects_PeerAddresses(t *testing.T) {
 				s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"demo-3-peer"}}
 			}),
 		},
-		"the quotas cannot be read": {
-			ensures: slots(),
-			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.QuotasUnknown = true }),
-		},
 		"they begin if they leave 50":     {cluster: statetest.Formed(3).With(free(54)), ensures: slots(0, 1, 2, 3)},
 		"and not if they leave 49":        {cluster: statetest.Formed(3).With(free(53)), ensures: slots()},
 		"they stay while 25 are free":     {cluster: statetest.Formed(3).With(existing).With(free(25)), ensures: slots(0, 1, 2, 3)},

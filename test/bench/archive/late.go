@@ -53,33 +53,25 @@ func late(ctx context.Context, b *bench) ([]line, error) {
 func (w *world) compareLimits(slow *slowStore, newest int64) ([]line, error) {
 	server := httptest.NewServer(slow)
 	defer server.Close()
-	programs := []string{w.programs.archive}
-	if w.programs.former != "" {
-		programs = append(programs, w.programs.former)
-	}
-	took, err := w.timeRestores(server.URL, newest, programs...)
+	took, err := w.timeRestores(server.URL, newest)
 	if err != nil {
 		return nil, err
 	}
-	requests := slow.limitRate(requestRate) / (w.rounds * len(programs))
-	w.gate.LimitTime("restore before the daily merge, s", took[0].Seconds(), 10)
+	requests := slow.limitRate(requestRate) / w.rounds
+	w.gate.LimitTime("restore before the daily merge, s", took.Seconds(), 10)
 	free := line{
 		fmt.Sprintf("restore of a small database and %d segments, at %s for each request", segmentsOfDay, requestTime),
-		fmt.Sprintf("%.1f s", took[0].Seconds()), fmt.Sprintf("%d requests", requests),
+		fmt.Sprintf("%.1f s", took.Seconds()), fmt.Sprintf("%d requests", requests),
 	}
-	if len(took) > 1 {
-		free.figure += fmt.Sprintf(", %.2f times as long", took[0].Seconds()/took[1].Seconds())
-		free.beside += fmt.Sprintf(". %.1f s: the former release", took[1].Seconds())
-	}
-	if took, err = w.timeRestores(server.URL, newest, w.programs.archive); err != nil {
+	if took, err = w.timeRestores(server.URL, newest); err != nil {
 		return nil, err
 	}
 	allowed := float64(requests) / requestRate
-	ratio := took[0].Seconds() / allowed
+	ratio := took.Seconds() / allowed
 	w.gate.LimitTime("restore under a rate limit, times what the limit allows", ratio, 2)
 	return []line{free, {
 		fmt.Sprintf("the same at %d requests a second", requestRate),
-		fmt.Sprintf("%.1f s, %.2f times as long", took[0].Seconds(), ratio),
+		fmt.Sprintf("%.1f s, %.2f times as long", took.Seconds(), ratio),
 		fmt.Sprintf("%.1f s: what the limit allows", allowed),
 	}}, nil
 }
@@ -163,25 +155,20 @@ func storeSegment(ctx context.Context, lineage store.Store, revision int64) erro
 	return errors.Join(invalid, unwritten, err, lineage.Create(ctx, s.Name(), bytes.NewReader(content)))
 }
 
-// timeRestores returns the median time in which each program restores the newest revision. They take turns.
-func (w *world) timeRestores(endpoint string, newest int64, programs ...string) (medians []time.Duration, _ error) {
-	took := make([][]time.Duration, len(programs))
+// timeRestores returns the median time that a restore of the newest revision takes.
+func (w *world) timeRestores(endpoint string, newest int64) (time.Duration, error) {
+	var took []time.Duration
 	for range w.rounds {
-		for i, program := range programs {
-			began := time.Now()
-			revision, _, err := w.restoreWith(program, filepath.Join(w.dir, "late.db"),
-				strings.Replace(storeArgument, "http://"+s3Address, endpoint, 1))
-			if err != nil {
-				return nil, err
-			}
-			took[i] = append(took[i], time.Since(began))
-			if revision != newest {
-				return nil, fmt.Errorf("revision %d was restored, want %d", revision, newest)
-			}
+		began := time.Now()
+		revision, _, err := w.restoreTo(filepath.Join(w.dir, "late.db"),
+			strings.Replace(storeArgument, "http://"+s3Address, endpoint, 1))
+		if err != nil {
+			return 0, err
+		}
+		took = append(took, time.Since(began))
+		if revision != newest {
+			return 0, fmt.Errorf("revision %d was restored, want %d", revision, newest)
 		}
 	}
-	for _, times := range took {
-		medians = append(medians, percentile(times, 50))
-	}
-	return medians, nil
+	return percentile(took, 50), nil
 }

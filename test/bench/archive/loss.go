@@ -87,11 +87,7 @@ var keysReport = regexp.MustCompile(`has the (\d+) keys of revision (\d+)`)
 
 // restoreTo writes the newest state of the archive to a snapshot, as people do.
 func (w *world) restoreTo(path string, flags ...string) (revision int64, keys int, err error) {
-	return w.restoreWith(w.programs.archive, path, flags...)
-}
-
-func (w *world) restoreWith(program, path string, flags ...string) (revision int64, keys int, err error) {
-	p, err := start(program, credentials(), append([]string{
+	p, err := start(w.programs.archive, credentials(), append([]string{
 		"restore", storeArgument, "--folder=" + folder, "--work=" + w.dir, "--out=" + path,
 	}, flags...)...)
 	if err != nil {

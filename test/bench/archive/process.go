@@ -23,7 +23,7 @@ const (
 )
 
 // programs are where those lie that are measured.
-type programs struct{ etcd, s3, archive, former string }
+type programs struct{ etcd, s3, archive string }
 
 // process is a running program whose memory is measured.
 type process struct {

@@ -23,8 +23,8 @@ func initDoNotDisrupt(annotations map[string]string, c *v1alpha1.EtcdCluster) {
 }
 
 // updateDoNotDisrupt lets the annotation follow the cluster's size. That a volume is local is known only once it is
-// bound. Other Pods without a record are left alone: those on network disks, and ephemeral ones of earlier releases.
-// Invariant: a Pod on a network disk gets no record, or an earlier release would keep its node from being upgraded.
+// bound. Other Pods without a record are left alone: those on network disks, and ephemeral ones that lack it.
+// Invariant: a Pod on a network disk gets no record, or the annotation would keep its node from being upgraded.
 func updateDoNotDisrupt(annotations, user map[string]string, c *v1alpha1.EtcdCluster, onLocalVolume bool) {
 	if onLocalVolume || annotations[metadata.AnnotationKeepsNode] != "" {
 		KeepNode(annotations, user, ptr.Deref(c.Spec.Replicas, 0) == 1)

@@ -41,7 +41,7 @@ func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) 
 }
 
 // flagsBlockVersionChange reports whether an ephemeral member needs a different minor version that its Pod cannot get
-// in place, because an earlier operator release gave the Pod different flags. The member is relocated first, whether or
+// in place, because the Pod has other flags than the operator sets now. The member is relocated first, whether or
 // not the version change is allowed right now, because no version change is allowed during a relocation.
 func flagsBlockVersionChange(c *state.Cluster, m state.Member) bool {
 	return c.Ephemeral() && releases.Minor(c.Version()) != releases.Minor(m.Pod.Version) &&

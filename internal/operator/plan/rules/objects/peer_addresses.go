@@ -73,11 +73,8 @@ func whyNoPeerServices(c *state.Cluster, slots []int) string {
 			return "the alias " + name + " has the name of one of their Services"
 		}
 	}
-	switch {
-	case len(slots) == 0, c.Object.Spec.PeerAddresses != nil:
+	if len(slots) == 0 || c.Object.Spec.PeerAddresses != nil {
 		return ""
-	case c.QuotasUnknown:
-		return "the operator had no permission to list ResourceQuotas when it started"
 	}
 	if tight := findNearlyFullServiceQuota(c, slots); tight != "" {
 		return fmt.Sprintf("they would leave fewer than %d Services free in ResourceQuota %s, and spec.peerAddresses is "+
