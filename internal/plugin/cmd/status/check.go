@@ -64,6 +64,7 @@ func NewCheckCommand(p *cli.Plugin) *cobra.Command {
 			if !wait {
 				limit = 0
 			}
+			p.WarnOfOperator(cmd.Context())
 			return check(cmd.Context(), p, limit)
 		},
 	}

@@ -102,6 +102,7 @@ func adopt(ctx context.Context, p *cli.Plugin, o adoptOptions, name string) erro
 		return fmt.Errorf("EtcdCluster %s has no spec.adopt. To create one that has: kubectl quorate import "+
 			"STATEFULSET -n %s", name, c.Namespace)
 	}
+	p.WarnOfOperator(ctx)
 	a := &adopter{Plugin: p, options: o, cluster: c, reporter: cli.Progress{Out: p.Err, Seen: map[string]bool{}}}
 	if a.old, err = findOld(ctx, p, c, o.statefulSet); err != nil {
 		return err
