@@ -63,7 +63,7 @@ func (o *Options) takeArguments(_ *cobra.Command, args []string) error {
 type Session struct {
 	*undo.Cluster
 	access *access.Connection
-	Bar    *ProgressBar
+	Bar    *cli.ProgressBar
 	// reader is nil without an archive.
 	reader *archiveReader
 }
@@ -93,8 +93,10 @@ func With(ctx context.Context, p *cli.Plugin, o Options, run func(*Session) erro
 		return err
 	}
 	defer func() { _ = client.Close() }() // every request has ended
-	s := &Session{Cluster: undo.New(client), access: a, Bar: NewProgressBar(p.Err)}
-	s.Progress = s.Bar.Report
+	s := &Session{Cluster: undo.New(client), access: a, Bar: cli.NewProgressBar(p.Err)}
+	s.Progress = func(stage undo.Stage, done, total int64) {
+		s.Bar.Report(cli.Stage{Name: string(stage), CountsBytes: stage == undo.Reading}, done, total)
+	}
 	s.Metrics = func(ctx context.Context) ([]byte, error) { return access.MetricsPage(ctx, p, a) }
 	s.Confirm = func(warning string) error {
 		s.Bar.Clear()

@@ -1,11 +1,9 @@
 package keyspace
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plugin/undo"
 )
 
 func TestArchiveFor_NeverGuesses(t *testing.T) {
@@ -26,19 +24,6 @@ func TestArchiveFor_NeverGuesses(t *testing.T) {
 	} {
 		if a, err := archiveFor(all, asked[0], asked[1]); err != nil && err.Error() != want || err == nil && a.Name != want {
 			t.Errorf("%q: got %v and %v, want %s", asked, a, err, want)
-		}
-	}
-}
-
-func TestProgressBar_DrawsOnlyOnATerminal(t *testing.T) {
-	t.Parallel()
-	for terminal, want := range map[bool]string{true: "\r\x1b[K", false: "Reading the archive: 50%\n"} {
-		var out strings.Builder
-		bar := &ProgressBar{out: &out, terminal: terminal, stage: undo.Reading}
-		bar.Report(undo.Reading, 1<<20, 2<<20)
-		bar.Clear()
-		if got := out.String(); !strings.Contains(got, "50%") || !strings.HasSuffix(got, want) {
-			t.Errorf("with a terminal %t: printed %q", terminal, got)
 		}
 	}
 }

@@ -20,8 +20,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
-	"github.com/quorate/quorate/internal/plugin/keyspace"
-	"github.com/quorate/quorate/internal/plugin/undo"
 )
 
 // localFile is a snapshot on the user's machine.
@@ -54,17 +52,17 @@ func (f localFile) storedName() string {
 }
 
 // copyTo shows its progress, and returns the SHA-256 hash of the file.
-func (f localFile) copyTo(ctx context.Context, p *cli.Plugin, to io.Writer, stage undo.Stage) (string, error) {
+func (f localFile) copyTo(ctx context.Context, p *cli.Plugin, to io.Writer, stage string) (string, error) {
 	file, err := os.Open(f.path)
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	hash, bar := sha256.New(), keyspace.NewProgressBar(p.Err)
+	hash, bar := sha256.New(), cli.NewProgressBar(p.Err)
 	defer bar.Clear()
 	const step = 1 << 20
 	for done := int64(0); ctx.Err() == nil; done += step {
-		bar.Report(stage, done, f.size)
+		bar.Report(cli.Stage{Name: stage, CountsBytes: true}, done, f.size)
 		if _, err := io.CopyN(io.MultiWriter(to, hash), file, step); err != nil {
 			return hex.EncodeToString(hash.Sum(nil)), cli.IgnoreEnd(err)
 		}
@@ -82,7 +80,7 @@ func (f localFile) sendTo(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (
 	)
 	in, pipe := io.Pipe()
 	sending.Go(func() {
-		if sum, readErr = f.copyTo(ctx, p, pipe, keyspace.Uploading); readErr == nil {
+		if sum, readErr = f.copyTo(ctx, p, pipe, "Uploading the file"); readErr == nil {
 			fmt.Fprintln(p.Err, "Checking the file.")
 		}
 		_ = pipe.Close() // it never fails
