@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -20,20 +22,19 @@ const lockPoll = 20 * time.Millisecond
 // process exits. An etcd that starts on the directory meanwhile waits for the lock before it reads or serves anything
 // (etcd server/storage/backend.go, OpenBackend).
 func Lock(ctx context.Context, target string) (io.Closer, error) {
-	for {
+	var locked io.Closer
+	err := wait.PollUntilContextCancel(ctx, lockPoll, true, func(context.Context) (bool, error) {
 		file, err := tryLock(target)
-		if err == nil {
-			return file, nil
+		if err != nil && mayPass(err) {
+			return false, nil
 		}
-		if !mayPass(err) {
-			return nil, fmt.Errorf("lock the database: %w", err)
-		}
-		select {
-		case <-ctx.Done():
-			return nil, fmt.Errorf("wait for the database: %w", ctx.Err())
-		case <-time.After(lockPoll):
-		}
+		locked = file
+		return true, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("lock the database: %w", err)
 	}
+	return locked, nil
 }
 
 // mayPass reports whether the error is a reason to keep waiting. With SELinux, each container that starts relabels the

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
@@ -95,7 +96,10 @@ func (c *Cluster) Apply(ctx context.Context, p *Plan) (Result, error) {
 			send()
 		}
 		if s.Pause > 0 {
-			group.Go(func() error { return sleep(ctx, s.Pause) })
+			group.Go(func() error {
+				etcd.Sleep(ctx, s.Pause)
+				return ctx.Err()
+			})
 		}
 		s.Old = nil
 		batch, size = append(batch, s), size+sizeOf(s)

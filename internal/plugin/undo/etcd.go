@@ -52,15 +52,10 @@ func call[Request, Response any](
 		if !isTemporary(err) || time.Now().After(end) {
 			return response, rpctypes.Error(err)
 		}
-		if err := sleep(ctx, retryDelay); err != nil {
-			return response, err
+		if !etcd.Sleep(ctx, retryDelay) {
+			return response, ctx.Err()
 		}
 	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	etcd.Sleep(ctx, d)
-	return ctx.Err()
 }
 
 func isTemporary(err error) bool {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/objects"
 )
 
@@ -23,8 +24,8 @@ func (c *Cluster) CheckObjects(ctx context.Context, p *Plan, out io.Writer) erro
 		return d.Verdict != objects.Create || d.Replaceable
 	})
 	fmt.Fprintf(out, "Checking for %s that the objects stay.\n", settleTime)
-	if err := sleep(ctx, settleTime); err != nil {
-		return err
+	if !etcd.Sleep(ctx, settleTime) {
+		return ctx.Err()
 	}
 	lost, err := c.lostObjects(ctx, created, written.GetRevision())
 	if err != nil {

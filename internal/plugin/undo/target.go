@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/times"
 )
 
@@ -115,8 +116,8 @@ func (c *Cluster) find(ctx context.Context, keys query.Range, q query.Request) (
 				"from kubectl quorate history", times.Format(q.Time), Escape([]byte(found.Label)), found.Revision)
 		}
 		c.Progress(Waiting, 0, 0)
-		if err := sleep(ctx, archivePoll); err != nil {
-			return found, err
+		if !etcd.Sleep(ctx, archivePoll) {
+			return found, ctx.Err()
 		}
 	}
 }

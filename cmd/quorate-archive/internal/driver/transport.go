@@ -3,12 +3,13 @@ package driver
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"io"
 	"net/http"
 	"runtime"
 	"time"
+
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 // maxAnswer bounds a response that is not an object. The largest are Azure's listings, with about 5 MB.
@@ -52,8 +53,8 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 		if pause == 0 {
 			return response, err
 		}
-		if err := sleep(ctx, pause); err != nil {
-			return nil, err
+		if !etcd.Sleep(ctx, pause) {
+			return nil, ctx.Err()
 		}
 		if request, err = rewind(request); err != nil {
 			return nil, err
@@ -111,13 +112,4 @@ func rewind(request *http.Request) (*http.Request, error) {
 	again := *request
 	again.Body = body
 	return &again, err
-}
-
-func sleep(ctx context.Context, pause time.Duration) error {
-	select {
-	case <-time.After(pause):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

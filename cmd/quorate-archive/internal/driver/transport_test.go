@@ -13,6 +13,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 type roundTripper func(*http.Request) (*http.Response, error)
@@ -193,4 +195,9 @@ func TestTransport_LimitsOnlySilence(t *testing.T) {
 			})
 		})
 	}
+}
+
+func sleep(ctx context.Context, pause time.Duration) error {
+	etcd.Sleep(ctx, pause)
+	return ctx.Err()
 }

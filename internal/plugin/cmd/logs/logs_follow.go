@@ -8,9 +8,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
@@ -21,7 +21,7 @@ func (l *logReader) goOn(ctx context.Context) error {
 	var all sync.WaitGroup
 	defer all.Wait()
 	said := map[string]string{}
-	for ctx.Err() == nil {
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		pods, err := l.pods(ctx)
 		if c, clusterErr := l.Source.Cluster(ctx, l.Key(l.cluster.Name)); clusterErr == nil {
 			l.name(c, pods)
@@ -36,8 +36,7 @@ func (l *logReader) goOn(ctx context.Context) error {
 				l.sayOnce(ctx, said, pod.Name, l.followPod(ctx, &pod))
 			})
 		}
-		etcd.Sleep(ctx, cli.RefreshInterval)
-	}
+	}, cli.RefreshInterval)
 	return nil // Ctrl-C is the normal way to stop --follow
 }
 

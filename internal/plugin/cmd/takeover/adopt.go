@@ -12,13 +12,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -166,7 +166,7 @@ func watchCluster(ctx context.Context, p *cli.Plugin, key client.ObjectKey) (wat
 }
 
 func wakeOnChange(ctx context.Context, p *cli.Plugin, key client.ObjectKey, changed chan<- struct{}) {
-	for ctx.Err() == nil {
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if w, err := watchCluster(ctx, p, key); err == nil {
 			release := context.AfterFunc(ctx, w.Stop)
 			for range w.ResultChan() {
@@ -177,8 +177,7 @@ func wakeOnChange(ctx context.Context, p *cli.Plugin, key client.ObjectKey, chan
 			}
 			release()
 		}
-		etcd.Sleep(ctx, cli.PollInterval)
-	}
+	}, cli.PollInterval)
 }
 
 // stageOf returns the result of the takeover, which is empty until it has one.
