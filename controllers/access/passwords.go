@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// firstGeneration marks a password that is derived as in earlier releases: from spec.password.rotation, without the
+	// firstGeneration marks a password that is derived as up to format 4: from spec.password.rotation, without the
 	// EtcdUser's generation.
 	firstGeneration = 1
 	// searchedGenerations bounds the search for a password that etcd has, but that the Secret NAME-root-user does not
@@ -64,7 +64,7 @@ func (o observation) passwordVersion(u *v1alpha1.EtcdUser) jobs.PasswordVersion 
 	switch {
 	case recorded.Rotation == asked.Rotation:
 		return recorded
-	case o.record.Passwords == nil && !inEtcd: // clients may hold it from an earlier release
+	case o.record.Passwords == nil && !inEtcd: // clients may hold it from format 4 or earlier
 		return jobs.PasswordVersion{Generation: firstGeneration, Rotation: asked.Rotation}
 	default:
 		return asked
@@ -72,7 +72,7 @@ func (o observation) passwordVersion(u *v1alpha1.EtcdUser) jobs.PasswordVersion 
 }
 
 // passwordVersionInEtcd finds the password that etcd has for the current rotation, unless it is older than the recorded
-// one, as after a restore of etcd. It is newer if the record comes from an earlier release or from a backup.
+// one, as after a restore of etcd. It is newer if the record comes from format 4 or earlier, or a backup.
 func (o observation) passwordVersionInEtcd(
 	u *v1alpha1.EtcdUser, recorded jobs.PasswordVersion,
 ) (jobs.PasswordVersion, bool) {

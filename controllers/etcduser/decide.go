@@ -187,7 +187,7 @@ func decideIfWaitingForCluster(u *v1alpha1.EtcdUser, seen observation) (decision
 	case seen.held == "":
 		return decision{}, true // the answer comes in a moment
 	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCurrentCertificate(u):
-		return decision{}, true // an earlier operator issued it
+		return decision{}, true // it was issued before this process started
 	default:
 		ready.Message = "the user is waiting for " + cluster + ": " + seen.held
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// checkField is the last field of a description, and holds the checksum of the others. Earlier releases do not write
-// it, and ignore it when reading.
+// checkField is the last field of a description, and holds the checksum of the others. Descriptions of format 2
+// lack it.
 const checkField = `,"check":"`
 
 // maxDescription limits how many bytes of a description are read. Real descriptions are much smaller.

@@ -85,7 +85,7 @@ func (idx LineageIndex) longestSilence() time.Duration {
 	if n := len(idx.writers); n > 0 && idx.writers[n-1].Silence > 0 {
 		return idx.writers[n-1].Silence
 	}
-	const defaultInterval = 10 * time.Second // earlier releases leave no mark
+	const defaultInterval = 10 * time.Second // archivers up to format 3 left no mark
 	return maxSilence(defaultInterval)
 }
 

@@ -46,7 +46,7 @@ func (s *SourceReport) MemberURLs() []string {
 }
 
 // ClientVisibleSettings describes what the clients of the etcd that is being taken over may rely on. Zero values are
-// unknown, as in the records of older releases.
+// unknown, as in records of format 4.
 type ClientVisibleSettings struct {
 	// LargestValue is the size in bytes of the largest value with its key, in any revision that the copied etcd has kept.
 	LargestValue int64 `json:"largestValue,omitempty"`

@@ -53,7 +53,7 @@ func OfWait(w v1alpha1.Wait) Problem {
 	return p
 }
 
-// MayBeAbout reports whether the problem has this subject, or has none because an earlier release reported it.
+// MayBeAbout reports whether the problem has this subject, or has none, as in a status up to format 4.
 func (p Problem) MayBeAbout(subject string) bool { return p.Subject == subject || p.Subject == "" }
 
 // same reports whether both describe the same problem, regardless of the members.

@@ -23,7 +23,7 @@ type QuorumLoss struct {
 	// there is none.
 	Chosen uint64 `json:"chosen,omitempty"`
 	// Sources are all places that may hold data, best first, and Source is the name of the one that is used. It is empty
-	// if none is proposed. Earlier releases recorded neither.
+	// if none is proposed. Records up to format 6 have neither.
 	Sources []DataSource `json:"sources,omitempty"`
 	Source  string       `json:"source,omitempty"`
 	// AnyVolume means that the user approved the best of the volumes that a backup tool has restored

@@ -27,7 +27,7 @@ type Reseed struct {
 	// VersionFromData reports whether Version was chosen after the backup's minor version had been read.
 	VersionFromData bool
 	// PeerScheme is "http" or "https" for the new cluster's peer URLs. Its IDs derive from them, so a later edit of
-	// spec.tls.mode must not change them. It is empty in records of earlier releases, which follow the spec.
+	// spec.tls.mode must not change them. It is empty in records up to format 3, which follow the spec.
 	PeerScheme string
 	// Finished reports whether the new cluster serves.
 	Finished bool

@@ -19,8 +19,8 @@ type Restore struct {
 	Asked v1alpha1.RestoreSpec `json:"asked"`
 	// Archive is the resolved location of the backup.
 	Archive v1alpha1.ArchiveLocation `json:"archive"`
-	// Lineage identifies the sequence of revisions in the archive that holds the EtcdBackup's data. Only earlier releases
-	// set it.
+	// Lineage identifies the sequence of revisions in the archive that holds the EtcdBackup's data. Only records up to
+	// format 3 have it.
 	Lineage string `json:"lineage,omitempty"`
 	// Adopt is set if the data comes from a running etcd instead of a backup. Then the fields above are empty.
 	Adopt *TakeoverOrigin `json:"adopt,omitempty"`

@@ -23,7 +23,7 @@ type Canaries struct {
 	// InOutage means that the spec was edited while the cluster did not serve, and that it has not served since.
 	InOutage bool `json:"inOutage,omitempty"`
 	// AwaitsNode means that the spec requires anti-affinity or spread constraints, and that the rollout may ask for new
-	// nodes. An earlier release that held such a rollout back did not record this, so upgrading the operator stops no
+	// nodes. Up to format 9, such a rollout was held back without this record, so upgrading the operator stops no
 	// member.
 	AwaitsNode bool `json:"awaitsNode,omitempty"`
 	// Attempt means that the member that tries the new template asks for a node with its own pending Pod, because

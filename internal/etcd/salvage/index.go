@@ -12,7 +12,7 @@ const (
 
 // Restored revisions have 14 digits until 2072. Lua's cjson, through which APISIX sends them, rounds longer numbers.
 const (
-	// revisionBase keeps them above those that earlier releases, at a million per second, give until April 2027.
+	// revisionBase keeps them above those that restores up to format 8, at a million per second, give until April 2027.
 	revisionBase = 70_000_000_000_000
 	// revisionRate only has to exceed a cluster's average revisions per second since it was restored.
 	revisionRate = 20_000

@@ -16,7 +16,7 @@ import (
 // A manual salvage has none: it does the work or fails.
 type marker struct {
 	podresult.SeedReport
-	// Input identifies what the job was asked to read. Earlier releases did not record it.
+	// Input identifies what the job was asked to read. Markers up to format 6 lack it.
 	Input string `json:"input,omitempty"`
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // locate chooses the storage that the status describes, and forgets the last status' results if they are of another.
-// Invariant: a result counts only for the storage that it came from. Earlier releases recorded no location, and their
+// Invariant: a result counts only for the storage that it came from. A status up to format 10 has no location, and its
 // results count as current.
 func (a *Archive) locate() {
 	a.Location = a.locationInEffect()

@@ -37,7 +37,7 @@ func merge(live, desired client.Object) client.Object {
 	}
 	adjust(merged, live, desired)
 	if !edited(live, desired) && slices.Equal(compare(live, merged).keys, []string{recordKey}) {
-		return live // the record of an earlier release is not worth a write
+		return live // a record of format 8 or earlier is not worth a write
 	}
 	return merged
 }

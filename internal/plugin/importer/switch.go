@@ -144,7 +144,7 @@ func bind(pod *corev1.PodSpec, nodes []string, data string) {
 	pod.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = required
 }
 
-// Original returns the Service as it was before an earlier release of the plugin changed its selector. What another
+// Original returns the Service as it was before a takeover of format 4 changed its selector. What another
 // tool has changed since then stays.
 func Original(svc *corev1.Service) *corev1.Service {
 	out, was := svc.DeepCopy(), recorded(svc)

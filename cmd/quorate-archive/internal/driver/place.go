@@ -73,7 +73,7 @@ func (p *Place) whole() (storage store.Store, prefix string, err error) {
 }
 
 // spellings are the names that a folder below a prefix can have. The first has single slashes, however the prefix is
-// written. Earlier releases used the prefix as is: etcd/ led to etcd//shop/demo, which is still read and continued.
+// written. Format 2 used the prefix as is: etcd/ led to etcd//shop/demo, which is still read and continued.
 func spellings(prefix, folder string) []string {
 	tidy := single(prefix)
 	names := []string{single(tidy + "/" + folder)}

@@ -48,7 +48,7 @@ type bucket struct {
 	name   string
 	// identity provides the credentials if no Secret does.
 	identity amazonIdentity
-	// unused is the path of the endpoint. Former releases admitted one, and left it out as well.
+	// unused is the path of the endpoint, which the API admits and says is ignored.
 	unused string
 	// encryption is what uploads ask for; nil for the bucket's default.
 	encryption encrypt.ServerSide

@@ -34,7 +34,7 @@ func placeArchiver(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, a *v1alpha1.Etc
 	setNodeAffinity(pod, nodes)
 }
 
-// repelsPods reports whether the members have a required anti-affinity. In the member Pods of earlier releases, it
+// repelsPods reports whether the members have a required anti-affinity. In member Pods up to format 8, it
 // does not exempt helper Pods.
 func repelsPods(c *v1alpha1.EtcdCluster) bool {
 	anti := ptr.Deref(member.PodTemplateSpec(c).Affinity, corev1.Affinity{}).PodAntiAffinity

@@ -21,7 +21,7 @@ func Steer(svc *corev1.Service, on bool) *corev1.Service {
 func Steered(svc *corev1.Service) bool { return svc.Spec.Selector[metadata.LabelClients] != "" }
 
 // AwaitNextPod makes a member's Service select a label that its terminating Pod loses, and that every new Pod has. So
-// the next Pod gets clients even if the selector is never changed back. Pods from earlier releases lack the label.
+// the next Pod gets clients even if the selector is never changed back. Pods up to format 6 lack the label.
 func AwaitNextPod(svc *corev1.Service, on bool) *corev1.Service {
 	if on {
 		svc.Spec.Selector = metadata.Merge(svc.Spec.Selector, map[string]string{metadata.LabelMemberService: "true"})

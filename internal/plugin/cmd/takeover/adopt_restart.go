@@ -117,7 +117,7 @@ func (a *adopter) publishUnready(ctx context.Context, dryRun bool) error {
 	return a.disown(ctx, published)
 }
 
-// restoreSelectors undoes the switch of an earlier release of this plugin, which changed the Services themselves.
+// restoreSelectors undoes a switch of format 4, which changed the Services themselves.
 func (a *adopter) restoreSelectors(ctx context.Context) error {
 	var problems []error
 	for i, known := range a.old.services {

@@ -195,7 +195,7 @@ func objectsOwnedBySourceWarning(c *state.Cluster, _ *state.TrialCopy) string {
 
 func notComparedWarning(c *state.Cluster, t *state.TrialCopy) string {
 	var gaps []string
-	if len(t.Advertised) > 0 && t.Quota == 0 { // a trial of an older release has neither
+	if len(t.Advertised) > 0 && t.Quota == 0 { // a trial of format 4 has neither
 		gaps = append(gaps, "the source's quota, because its metrics cannot be read")
 	}
 	if t.Omitted > 0 {

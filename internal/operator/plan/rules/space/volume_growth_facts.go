@@ -76,7 +76,7 @@ func isExpansionOverdue(c *state.Cluster) bool {
 }
 
 // databaseFitsVolume reports whether volumes of the size have room for a database file of the given size. The
-// write-ahead log gets a larger share of a small volume, but not while members that an earlier operator release started
+// write-ahead log gets a larger share of a small volume, but not while members with a larger log, as up to format 3,
 // are running, because an operator upgrade would then restart them.
 func databaseFitsVolume(c *state.Cluster, file, volumeSize int64) bool {
 	if volumeSize < member.SmallestVolume && slices.ContainsFunc(c.Members, walMayExceedReservedSpace(c)) {
@@ -86,7 +86,7 @@ func databaseFitsVolume(c *state.Cluster, file, volumeSize int64) bool {
 }
 
 // walMayExceedReservedSpace returns a predicate for members whose write-ahead log may exceed its reserved space until
-// they restart, because an earlier operator release started them.
+// they restart, because their flags allow a larger one, as up to format 3.
 func walMayExceedReservedSpace(c *state.Cluster) func(state.Member) bool {
 	next := member.LogLimit(c.Object, sizing.SmallestVolumeSize(c))
 	return func(m state.Member) bool {
