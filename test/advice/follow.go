@@ -50,9 +50,12 @@ func Follows(t testing.TB, action reasons.Action) *Proof {
 // variable matches what a status fills in: the arguments of an action, and the URL of a page of the manual.
 var variable = regexp.MustCompile(`%(\[\d\])?[a-z]|docs/[\w/#.-]*\w`)
 
+// anyTarget completes commands as a status does, with placeholders for the names.
+var anyTarget = reasons.Target{Namespace: "%s", Cluster: "%s", BackupPods: "%s"}
+
 // compile returns a pattern for the action as a status shows it.
 func compile(action reasons.Action) *regexp.Regexp {
-	parts := variable.Split(action.String(), -1)
+	parts := variable.Split(anyTarget.Complete(action.String()), -1)
 	for i := range parts {
 		parts[i] = regexp.QuoteMeta(parts[i])
 	}

@@ -31,9 +31,9 @@ var (
 	LetVolumesGrow                   = action("%s, or set storage.maxSize to let volumes grow automatically")
 	RaiseReachedMaxSize              = action("raise storage.maxSize, which the volumes have reached")
 
-	RevertSizeOrReplace = action("Set %s back to %s, or replace the members one at a time to get larger volumes " +
-		"(kubectl quorate replace). Only if the storage driver can expand volumes, set allowVolumeExpansion: true in the " +
-		"StorageClass")
+	RevertSizeOrReplace = action("Set %s back to %s, or replace the members one at a time to get larger volumes: " +
+		"kubectl quorate replace %s %s -n %s. Only if the storage driver can expand volumes, set allowVolumeExpansion: " +
+		"true in the StorageClass")
 	RecoverToNewVolumes = action("If the volumes cannot be expanded, recover the data to new, larger ones: kubectl " +
 		"quorate recover %s -n %s")
 	ReplaceToCancelExpansion = action("Kubernetes before 1.32 cannot cancel an expansion. Replace the members one at a " +
@@ -42,7 +42,7 @@ var (
 		"Set storage.ephemeral.sizeLimit to %s or more, and resources.limits.memory above it")
 	FindWhatFillsDatabase = action("%[1]s. To see what fills the database: kubectl quorate top %[2]s. To free deleted " +
 		"data and old revisions: kubectl quorate compact %[2]s")
-	DefragmentManually = action("Defragment by hand (kubectl quorate ctl %s -n %s -- defrag), or raise " +
+	DefragmentManually = action("Defragment by hand with kubectl quorate ctl %s -n %s -- defrag, or raise " +
 		"etcd.quotaBackendBytes")
 	RaiseMaxSizeOrDelete = action("Raise storage.maxSize (a quota above 8Gi requires etcd.quotaBackendBytes), or delete " +
 		"data")

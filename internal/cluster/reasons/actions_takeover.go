@@ -38,7 +38,7 @@ var (
 	DisablePreUpgradeJob = action("Set preUpgradeJob.enabled=false in the chart's values, below etcd if it is a " +
 		"subchart, and confirm that with %s")
 	OrphanSource = action("Take the source away from that operator, which leaves it running: kubectl -n %s delete %s " +
-		"--cascade=orphan. If it manages no etcd members, run %s instead")
+		"--cascade=orphan. If it manages no etcd members, instead run %s")
 	CheckPathToSource = action("Check spec.adopt, and that NetworkPolicies let Pod %s reach the source. %s. If the " +
 		"takeover finished long ago and this cluster was recreated, replace spec.adopt with spec.restore")
 	CheckSourceEndpoints = action(

@@ -82,8 +82,12 @@ func volumeResizeRefusedError(c *state.Cluster, s steps.ResizeVolumes, target st
 	if inSpec := member.StorageSize(c.Object); c.Object.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
 		field = "storage.maxSize" // the volumes grow by themselves
 	}
+	owner := "MEMBER"
+	for _, m := range c.MembersWith(func(m state.Member) bool { return m.Volume != nil && m.Volume.Name == target.Name }) {
+		owner = m.Name
+	}
 	// Without a resizer, an allowed expansion neither happens nor can be taken back.
-	advice := reasons.RevertSizeOrReplace.With(field, was)
+	advice := reasons.RevertSizeOrReplace.With(field, was, c.Object.Name, owner, c.Object.Namespace)
 	switch {
 	case strings.Contains(cause.Error(), "less than previous value"): // without RecoverVolumeExpansionFailure
 		advice = reasons.ReplaceToCancelExpansion.With(v1alpha1.AnnotationReplaceMember, field, was)

@@ -58,7 +58,15 @@ func OfArchive(seen *backups.Archive, d plan.Archive, refusals backups.Refusals)
 	} {
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
+	commandTarget(seen.Object).CompleteStatus(s.Conditions, s.Waits)
 	return s
+}
+
+// commandTarget is what the commands in the status of the archive, or of one of its backups, are about.
+func commandTarget(a *v1alpha1.EtcdArchive) reasons.Target {
+	return reasons.Target{
+		Namespace: a.Namespace, Cluster: a.Spec.ClusterName, BackupPods: jobs.LabelArchive + "=" + a.Name,
+	}
 }
 
 // problems are the candidates for status.waits, the most important first.

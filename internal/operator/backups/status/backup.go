@@ -39,6 +39,9 @@ func OfBackup(seen *backups.Backup, refusals backups.Refusals) v1alpha1.EtcdBack
 		c.ObservedGeneration = b.Generation
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
+	if v.Archive != nil {
+		commandTarget(v.Archive).CompleteStatus(s.Conditions, s.Waits)
+	}
 	if m := v.Made; m != nil {
 		s.Time, s.Revision, s.Lineage = new(metav1.NewTime(m.Time.Truncate(time.Second))), &m.Revision, &m.Lineage
 		s.Size = resource.NewQuantity(m.Size, resource.BinarySI)

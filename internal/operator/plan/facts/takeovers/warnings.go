@@ -179,8 +179,8 @@ func managedServicesWarning(c *state.Cluster, _ *state.TrialCopy) string {
 	}
 	return "Another tool manages " + describeObjectsByManagingTool(services) +
 		". It may start the source again, and lead " +
-		"clients back to it, unless kubectl quorate adopt stops a StatefulSet of Helm or Argo CD. Otherwise, keep " +
-		"it from reconciling the source until you have removed the source from it."
+		"clients back to it, unless the plugin's adopt command stops a StatefulSet of Helm or Argo CD. Otherwise, " +
+		"keep it from reconciling the source until you have removed the source from it."
 }
 
 func objectsOwnedBySourceWarning(c *state.Cluster, _ *state.TrialCopy) string {
