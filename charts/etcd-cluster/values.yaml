@@ -31,7 +31,7 @@ cluster:
   #  version: 3.7.5
   #  etcd: {autoCompaction: {mode: Periodic, retention: 1h}}
   #  restore: {from: {archiveName: '{{ include "etcd-cluster.fullname" . }}-s3'}, ifEmpty: Start}
-  #  access: {users: [{namespaces: ["{{ .Release.Namespace }}"], allRights: true}]}
+  #  access: {users: [{allRights: true}]} # without namespaces, for the release's own
 
 # EtcdArchives, named CLUSTER-KEY. Each takes spec, name, labels, annotations and enabled. The chart sets clusterName.
 archives: {}

@@ -63,6 +63,7 @@ spec:
       schedule: "0 3 * * 6"
       timeZone: Europe/Berlin
       duration: 3h
+    upgrades: Immediately # InWindow starts a higher version only in the window
     defragmentation: # on by default, with these thresholds
       mode: Automatic
       unusedPercent: 50

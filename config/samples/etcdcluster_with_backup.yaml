@@ -16,8 +16,7 @@ spec:
   access:
     authentication: Enabled
     users:
-      - namespaces: [default]
-        prefixes: [/shop/]
+      - prefixes: [/shop/]
   etcd:
     autoCompaction:
       mode: Periodic

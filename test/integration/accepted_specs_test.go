@@ -21,6 +21,7 @@ func acceptedSpecs() []specCase {
 		{name: "volumes that grow by themselves", spec: `{storage: {size: 10Gi, maxSize: 100Gi}}`},
 		{name: "automatic growth to the present size", spec: `{storage: {maxSize: 8Gi}}`},
 		{name: "a maintenance window", spec: maintenanceWindow("30 3 * * 6", "2h30m")},
+		{name: "upgrades in the window", spec: `{maintenance: {upgrades: InWindow, window: {schedule: "@daily", duration: 1h}}}`},
 		{name: "a maintenance window each day", spec: maintenanceWindow("@daily", "1h")},
 		{name: "all of maintenance", spec: `{maintenance: {compactOnNoSpace: true, keepRevisions: 10,
 			window: {schedule: "0 3 * * MON-FRI", timeZone: Europe/Berlin, duration: 1h},

@@ -63,6 +63,7 @@ func refusedSpecs() []specCase {
 		{"a maintenance window without a minute", maintenanceWindow("3 * * 6", "2h"), wantSchedule},
 		{"a time zone in the schedule", maintenanceWindow("TZ=UTC 0 3 * * 6", "2h"), wantSchedule},
 		{"a maintenance window of zero length", maintenanceWindow("0 3 * * 6", "0s"), wantWindow},
+		{"upgrades in a window that does not exist", `{maintenance: {upgrades: InWindow}}`, "InWindow needs maintenance.window"},
 		{"a maintenance window of weeks", maintenanceWindow("0 3 * * 6", "169h"), wantWindow},
 		{"a maintenance window that never closes", `{maintenance: {window: {schedule: "0 3 * * 6"}}}`, "duration"},
 		{"a compaction that keeps nothing", `{maintenance: {keepRevisions: 0}}`, "greater than or equal to 1"},

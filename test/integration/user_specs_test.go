@@ -64,7 +64,7 @@ func TestAccess_NamespacesAndPermissions(t *testing.T) {
 		`{access: {clientSecret: NoRights}}`:                         "set authentication: Enabled",
 		`{access: {users: [{namespaces: [web], allRights: false}]}}`: "exactly one of",
 		`{access: {users: [{namespaces: ["*"], allRights: true}]}}`:  "should match",
-		`{access: {users: [{allRights: true}]}}`:                     "namespaces: Required value",
+		`{access: {users: [{allRights: true}]}}`:                     "",
 	} {
 		refusedWith(t, spec, server.Client.Create(t.Context(), etcdCluster(t, namespace, "demo", spec), client.DryRunAll), want)
 	}

@@ -57,6 +57,7 @@ var unreached = map[string]string{
 	"rule takeover.GuardPreviousData":        "no schedule replaces another chart's etcd; TestTakeoverAdvice_PreviousData does",
 	"rule takeover.ReportOverdueRollBack":    "no schedule delays a rollback for that long; advice_takeover_test.go does",
 	"rule certificates.WatchExpiry":          "no schedule lets a certificate age that cannot be renewed; TestCertificates_* do",
+	"rule upgrade.ReportHeldUpgrade":         "no schedule sets maintenance.upgrades; TestUpgradeWindow does",
 	"step RequestCertificates":               "no schedule uses cert-manager; the end-to-end tests do",
 	"step RecordVolumeVersion":               noFormer,
 	"step RecordSizeInSpec":                  noFormer,

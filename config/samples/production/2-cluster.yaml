@@ -38,9 +38,8 @@ spec:
     ifEmpty: Start
   access:
     authentication: Enabled
-    users:
-      - namespaces: [shop]
-        prefixes: [/checkout/] # EDIT, here and in the EtcdUser: your application's keys
+    users: # an entry without namespaces is for the cluster's own
+      - prefixes: [/checkout/] # EDIT, here and in the EtcdUser: your application's keys
   networkPolicy:
     clients:
       - podSelector:

@@ -76,7 +76,11 @@ func reportAuthenticationBypassBug(w *planner.Planner) {
 	}
 	if cause := authenticationBypassBugIn(c, c.Version()); cause != nil {
 		fixed := releases.Of(releases.Minor(c.Version()))
-		w.Report(cause.About(c.Version()).Do(reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)))
+		do := reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)
+		if c.HeldVersion != "" && authenticationBypassBugIn(c, c.HeldVersion) == nil {
+			do = reasons.UpgradeWaiting.Action
+		}
+		w.Report(cause.About(c.Version()).Do(do))
 		return
 	}
 	for _, m := range c.Members {
