@@ -27,3 +27,17 @@ func saveSnapshot(from io.ReadCloser, path string) (size int64, sum string, err 
 	sum, err = check.Verify()
 	return size, sum, err
 }
+
+// renameToNew renames a file, and fails if the new name exists. It first takes that name with an empty file, because a
+// rename replaces what is there, and not every file system has hard links.
+func renameToNew(from, to string) error {
+	empty, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_ = empty.Close() // nothing was written
+	if err := os.Rename(from, to); err != nil {
+		return errors.Join(err, os.Remove(to))
+	}
+	return nil
+}

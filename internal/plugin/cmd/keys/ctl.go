@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -25,6 +26,21 @@ import (
 
 // snapshot is etcdctl's command that takes one endpoint only.
 const snapshot = "snapshot"
+
+// keyCommands are etcdctl's commands for which a member that is cut off fails, or has old data.
+var keyCommands = []string{"get", "put", "del", "txn", "watch", "lease", "lock", "elect", "compaction"}
+
+// commandOf returns the first of etcdctl's arguments that is not a flag.
+func commandOf(args []string) string {
+	for _, arg := range args {
+		if !strings.HasPrefix(arg, "-") {
+			return arg
+		}
+	}
+	return ""
+}
+
+func usesKeys(args []string) bool { return slices.Contains(keyCommands, commandOf(args)) }
 
 // NewCtlCommand returns the ctl command.
 func NewCtlCommand(p *cli.Plugin) *cobra.Command {
@@ -39,16 +55,13 @@ func NewCtlCommand(p *cli.Plugin) *cobra.Command {
 			"  kubectl quorate ctl demo -- get --prefix /registry",
 		Args: cobra.MinimumNArgs(2), ValidArgsFunction: p.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if args[1] == snapshot && memberName == "" {
-				memberName = access.AnyMember
-			}
 			if _, err := exec.LookPath(access.Etcdctl); err != nil || inPod {
 				return ctlInPod(cmd.Context(), p, args[0], memberName, args[1:])
 			}
 			if rest, asked := cutClusterFlag(args[1:]); asked {
 				return ctlOnAllMembers(cmd.Context(), p, args[0], rest)
 			}
-			return with(cmd.Context(), p, args[0], memberName, append([]string{access.Etcdctl}, args[1:]...))
+			return ctlLocally(cmd.Context(), p, args[0], memberName, args[1:])
 		},
 	}
 	cmd.Flags().StringVar(&memberName, "member", "", "connect only to this member")
@@ -127,14 +140,21 @@ func printVariables(ctx context.Context, p *cli.Plugin, a *access.Connection) er
 	return nil
 }
 
-// with runs a command that finds the members by its environment.
-func with(ctx context.Context, p *cli.Plugin, cluster, memberName string, command []string) error {
-	a, err := access.Reach(ctx, p, cluster, memberName)
+// ctlLocally runs this machine's etcdctl, which finds the members by its environment.
+func ctlLocally(ctx context.Context, p *cli.Plugin, cluster, memberName string, args []string) error {
+	reach := access.Reach
+	if commandOf(args) == snapshot {
+		reach = access.ReachForSnapshot
+	}
+	a, err := reach(ctx, p, cluster, memberName)
 	if err != nil {
 		return err
 	}
 	defer a.Close()
-	return run(ctx, p, a, command)
+	if memberName == "" && usesKeys(args) {
+		a.PreferCurrent(ctx)
+	}
+	return run(ctx, p, a, append([]string{access.Etcdctl}, args...))
 }
 
 // After a signal, the user's command has some time to finish, because it usually got the same one from the terminal.
@@ -172,7 +192,7 @@ func ctlInPod(ctx context.Context, p *cli.Plugin, name, memberName string, args 
 	if err := p.Connect(); err != nil {
 		return err
 	}
-	if args[0] == snapshot {
+	if commandOf(args) == snapshot {
 		return fmt.Errorf("etcdctl is not installed locally, and in a Pod it would save the file there: use kubectl "+
 			"quorate backup %s", name)
 	}
@@ -184,9 +204,15 @@ func ctlInPod(ctx context.Context, p *cli.Plugin, name, memberName string, args 
 	if err != nil {
 		return err
 	}
+	// A member's readiness probe is a linearizable read.
+	ready := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return !reasons.PodReady(&pod) })
+	alone := memberName != ""
+	if usesKeys(args) && len(ready) > 0 {
+		pods, alone = ready, true
+	}
 	pod := access.PodForExec(ctx, p, pods)
 	command := []string{access.Etcdctl}
-	if memberName == "" && !slices.ContainsFunc(args,
+	if !alone && !slices.ContainsFunc(args,
 		func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
 		command = append(command, "--endpoints="+strings.Join(cluster.Status.Endpoints, ","))
 	}

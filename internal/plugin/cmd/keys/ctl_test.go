@@ -25,3 +25,13 @@ func TestCtl_HintsAtDashes(t *testing.T) {
 		}
 	}
 }
+
+func TestCtl_OnlyKeyCommandsLeaveMembersOut(t *testing.T) {
+	for line, want := range map[string]bool{
+		"get /": true, "--command-timeout=30s put a b": true, "endpoint status": false, "defrag": false, "role add lock": false,
+	} {
+		if usesKeys(strings.Fields(line)) != want {
+			t.Errorf("%s: want %t", line, want)
+		}
+	}
+}
