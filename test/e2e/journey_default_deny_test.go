@@ -82,12 +82,11 @@ func (w *world) takeOverBehindPolicies(app *framework.NodeNetwork) *cluster {
 	old.tried(c)
 	plan, err := s.Adopt(w.ctx, plugin, c.key.Name, "--dry-run")
 	w.must(err)
-	if !strings.Contains(plan, ": "+w.namespace+"/checkout.") || !strings.Contains(plan, ": default-deny.") {
+	if !strings.Contains(plan, ": "+w.namespace+"/checkout.") || strings.Contains(plan, ": default-deny.") { // import admits it
 		w.t.Fatalf("the plan does not name exactly the policies that would cut off the application:\n%s", plan)
 	}
 	w.t.Log(plan)
 	w.kubectl("apply", "-f", w.manualPolicies("checkout-egress.yaml"))
-	c.edit(admitCheckout)
 	c.await("waiting until the warnings are gone", func(obj *v1alpha1.EtcdCluster) string {
 		if status := asJSON(obj.Status.TakeOver); strings.Contains(status, "gressPolicy") {
 			return status
@@ -96,6 +95,7 @@ func (w *world) takeOverBehindPolicies(app *framework.NodeNetwork) *cluster {
 	})
 	old.adopt(plugin, c)
 	old.takenOverBy(c)
+	c.edit(admitCheckout) // and no longer the peers of takeover.yaml
 	w.kubectl("delete", "networkpolicy", "--selector=for=source")
 	w.kubectl("delete", "-f", w.manualPolicies("takeover.yaml"))
 	return c

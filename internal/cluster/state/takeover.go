@@ -106,6 +106,8 @@ type TakeoverSource struct {
 // from the members.
 type BlockingNetworkPolicies struct {
 	Egress, Ingress []string
+	// LeaveMembersOpen reports whether NetworkPolicies protect that etcd, and none would protect the members.
+	LeaveMembersOpen bool
 	// Unknown says which NetworkPolicies could not be checked, and why.
 	Unknown string
 }

@@ -65,6 +65,7 @@ func (s *takeoverSourceReader) findBlockingNetworkPolicies(ctx context.Context) 
 	}
 	found.Egress = network.EgressToSourceOnly(obj, namespace.Labels, source, policies)
 	found.Ingress = network.IngressWithoutClients(obj, policies)
+	found.LeaveMembersOpen = network.LeavesMembersOpen(obj, source, policies)
 	return found
 }
 

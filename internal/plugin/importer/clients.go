@@ -152,8 +152,8 @@ func failsWhenFenced(p *corev1.Probe) bool {
 }
 
 // OpenWarning is the warning about a new cluster that accepts http without authentication.
-const OpenWarning = "Without authentication, anyone who can connect over http can read and write all keys. The " +
-	"source's NetworkPolicies do not protect the new members: set networkPolicy."
+const OpenWarning = "Without authentication, anyone who can connect over http can read and write all keys. To " +
+	"restrict that, set networkPolicy."
 
 // security translates TLS and authentication, and finds the credentials for the source.
 func (t *translation) security() error {
@@ -179,7 +179,7 @@ func (t *translation) security() error {
 	}
 	t.credentials(l.tls, mutual)
 	_, hasPassword := t.password()
-	if l.plain && !hasPassword {
+	if l.plain && !hasPassword && spec.NetworkPolicy == nil {
 		t.warn("%s", OpenWarning)
 	}
 	switch {

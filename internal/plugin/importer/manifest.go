@@ -25,7 +25,7 @@ func (t *translation) manifest() (string, error) {
 		return "", fmt.Errorf("write the manifest: %w", err)
 	}
 	for key, value := range spec {
-		if fields, is := value.(map[string]any); is && len(fields) == 0 {
+		if fields, is := value.(map[string]any); is && len(fields) == 0 && key != "networkPolicy" { // it then denies
 			delete(spec, key)
 		}
 	}

@@ -70,7 +70,8 @@ func (t *translation) options() {
 			}
 		}
 	}
-	t.compareLimits()
+	t.keepQuota()
+	t.fitSnapshotCount()
 	for _, name := range t.config.variables {
 		if strings.HasPrefix(name, "GO") || strings.HasSuffix(strings.ToUpper(name), "_PROXY") {
 			t.skip("%s: if the members need it, add it to podTemplate.spec.env. They never use a proxy.", name)
@@ -88,17 +89,24 @@ func (t *translation) options() {
 // etcdQuota is etcd's default quota.
 const etcdQuota = 2 << 30
 
-// compareLimits reports a quota that shrinks, and leaves out a snapshot count whose log would not fit the volume.
-func (t *translation) compareLimits() {
+// keepQuota enlarges volumes that have no room for the source's quota.
+func (t *translation) keepQuota() {
+	const gibibyte = 1 << 30
+	size := t.size()
+	quota, room := int64(etcdQuota), member.DatabaseRoom(size.Value())
+	if set := t.cluster.Spec.Etcd.QuotaBackendBytes; set != nil {
+		quota, room = set.Value(), size.Value()/2
+	}
+	if quota > room {
+		t.cluster.Spec.Storage.Size = resource.NewQuantity((quota*5/2+gibibyte-1)/gibibyte*gibibyte, resource.BinarySI)
+		t.comment("spec.storage.size", "More than %s, so that the source's quota of %s fits next to the log and a "+
+			"defragmentation.", &size, state.FormatBytes(quota))
+	}
+}
+
+// fitSnapshotCount leaves out a snapshot count whose log would not fit the volume.
+func (t *translation) fitSnapshotCount() {
 	size, e := t.size(), t.cluster.Spec.Etcd
-	before, err := strconv.ParseInt(t.config.text("quota-backend-bytes"), 10, 64)
-	if err != nil || before <= 0 {
-		before = etcdQuota
-	}
-	if after := member.QuotaBackendBytes(t.cluster, size.Value()); after < before {
-		t.warn("The quota shrinks from %s to %s. To keep it, set storage.size to %s and etcd.quotaBackendBytes to %[1]s.",
-			state.FormatBytes(before), state.FormatBytes(after), state.FormatBytes(before*5/2))
-	}
 	if e.SnapshotCount != nil && member.LogLimit(t.cluster, size.Value()) > member.LogRoom(size.Value()) {
 		t.skip("%s: with %d, the log could fill the volume, so the operator chooses a count that fits.",
 			t.config.flags["snapshot-count"].spelled, *e.SnapshotCount)
@@ -137,9 +145,8 @@ func (t *translation) option(flag, value string) (problem string) {
 		if within(0, 0) {
 			return ""
 		}
-		if size := t.size(); !within(16<<20, size.Value()/2) {
-			return "it must be at least 16Mi, and the volume of " + size.String() + " needs room for the log and for " +
-				"a defragmentation"
+		if !within(16<<20, 1<<50) {
+			return outOfRange
 		}
 		e.QuotaBackendBytes = resource.NewQuantity(n, resource.BinarySI)
 	default:

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"fmt"
+	"path"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -11,6 +12,22 @@ import (
 // NoRollback is the warning about a source whose data is deleted with its Pods.
 const NoRollback = "The source keeps its data in its Pods, so stopping it deletes its data and there can be no " +
 	"rollback. Save a snapshot first: etcdctl snapshot save."
+
+// AnnotationEphemeralSource is "true" on an EtcdCluster whose source had no StatefulSet, and kept its data in its Pods.
+const AnnotationEphemeralSource = "quorate.dev/ephemeral-source"
+
+// LosesData reports whether etcd's data is certain to be deleted with the Pod. If its data directory is unknown, any
+// lasting volume may hold it.
+func LosesData(pod corev1.Pod) bool {
+	s := FromPods([]corev1.Pod{pod}, nil, nil)
+	if path.IsAbs(s.read().text("data-dir")) {
+		return !s.KeepsData()
+	}
+	return !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.EmptyDir == nil && v.Ephemeral == nil && v.Projected == nil && v.DownwardAPI == nil &&
+			len(projections(v)) == 0
+	})
+}
 
 // OnNodes reports whether the source's data is in a hostPath volume, which does not follow a Pod to another node.
 func (s Source) OnNodes() bool {

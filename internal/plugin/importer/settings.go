@@ -263,12 +263,14 @@ type listener struct {
 
 var urlParts = regexp.MustCompile(`^(https?)://(.*):(\d+)/?$`)
 
+var loopbacks = []string{"127.0.0.1", "localhost", "[::1]"}
+
 func (c settings) listener() listener {
 	l := listener{port: metadata.ClientPort}
 	found, plain := false, map[int32]bool{}
 	for url := range strings.SplitSeq(c.text("listen-client-urls"), ",") {
 		parts := urlParts.FindStringSubmatch(strings.TrimSpace(url))
-		if parts == nil || slices.Contains([]string{"127.0.0.1", "localhost", "[::1]"}, parts[2]) {
+		if parts == nil || slices.Contains(loopbacks, parts[2]) {
 			continue
 		}
 		port, _ := strconv.ParseInt(parts[3], 10, 32) // digits

@@ -67,6 +67,7 @@ func (s Source) Translate(name string) (Import, error) {
 		}
 	}
 	t.aliases() // the server certificate needs their names
+	t.networkPolicy()
 	if err := t.security(); err != nil {
 		return Import{}, err
 	}

@@ -96,7 +96,7 @@ func leadsToMembers(c *v1alpha1.EtcdCluster, svc *corev1.Service) bool {
 	if svc.Spec.Type == corev1.ServiceTypeExternalName {
 		return strings.HasPrefix(svc.Spec.ExternalName, metadata.ClientServiceName(c.Name)+"."+c.Namespace+".svc")
 	}
-	voter := memberTarget(c).Labels
+	voter := MemberTarget(c).Labels
 	return len(svc.Spec.Selector) > 0 && labels.SelectorFromSet(svc.Spec.Selector).Matches(voter) &&
 		(isHeadless(svc) || slices.ContainsFunc(svc.Spec.Ports, targetsClientPort))
 }

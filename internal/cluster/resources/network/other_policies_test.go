@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 )
 
@@ -78,6 +79,30 @@ func TestIngressWithoutClients(t *testing.T) {
 	} {
 		if got := IngressWithoutClients(c, parsePolicies(t, networkingv1.PolicyTypeIngress, row.policies)); strings.Join(got, " ") != row.want {
 			t.Errorf("%s: got %q, want %q", name, got, row.want)
+		}
+	}
+}
+
+func TestLeavesMembersOpen(t *testing.T) {
+	const old = "podSelector: {matchLabels: {app: old}}"
+	source := []Target{{Labels: labels.Set{"app": "old"}, Port: 2379}}
+	for name, row := range map[string]struct {
+		policy    string
+		own, want bool
+	}{
+		"a policy for the source":  {"shop " + old + ", ingress: [{from: [{podSelector: {}}]}]", false, true},
+		"and one in the spec":      {"shop " + old, true, false},
+		"one that admits anyone":   {"shop " + old + ", ingress: [{ports: [{port: 2379}]}]", false, false},
+		"one for the members too":  {"shop ", false, false},
+		"one in another namespace": {"web " + old, false, false},
+	} {
+		c := spectest.Cluster()
+		c.Namespace = "shop"
+		if row.own {
+			c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{}
+		}
+		if LeavesMembersOpen(c, source, parsePolicies(t, networkingv1.PolicyTypeIngress, []string{row.policy})) != row.want {
+			t.Errorf("%s: want %t", name, row.want)
 		}
 	}
 }

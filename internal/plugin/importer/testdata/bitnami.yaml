@@ -108,7 +108,10 @@ spec: {resources: {requests: {storage: 12Gi}}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: shop-etcd, namespace: shop}
-spec: {podSelector: {matchLabels: {app.kubernetes.io/name: etcd}}}
+spec:
+  podSelector: {matchLabels: {app.kubernetes.io/name: etcd}}
+  policyTypes: [Ingress]
+  ingress: [{ports: [{port: 2379}, {port: 2380}], from: [{podSelector: {matchLabels: {shop-etcd-client: "true"}}}]}]
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -28,6 +28,7 @@ func TrialWarnings(c *state.Cluster, t *state.TrialCopy) []v1alpha1.TakeOverWarn
 		{"PermissionChecksOff", permissionsWarning},
 		{"EgressPolicy", egressWarning},
 		{"IngressPolicy", ingressWarning},
+		{"NoNetworkPolicy", noPolicyWarning},
 		{"OtherScheme", schemeWarning},
 		{"OtherCA", caWarning},
 		{"CertificateNames", certificateNamesWarning},
@@ -84,6 +85,14 @@ func ingressWarning(c *state.Cluster, _ *state.TrialCopy) string {
 	}
 	return "List the applications in spec.networkPolicy.clients first. Otherwise, only what these NetworkPolicies " +
 		"allow can reach the members after the switch: " + strings.Join(names, ", ") + "."
+}
+
+func noPolicyWarning(c *state.Cluster, _ *state.TrialCopy) string {
+	if !SourceOf(c).Policies.LeaveMembersOpen {
+		return ""
+	}
+	return "NetworkPolicies restrict who can connect to the source, but any Pod could connect to the members. List " +
+		"the applications in spec.networkPolicy.clients first."
 }
 
 // sourceUsesTLS reports whether the etcd cluster that is taken over is reached over https.
