@@ -58,6 +58,12 @@ func TestAdopt_DeploymentLosesNoWrite(t *testing.T) {
 			c.adoptAsPrinted()
 			old.takenOverBy(c)
 
+			said, err := exec.CommandContext(w.ctx, plugin, "--kubeconfig", w.Kubeconfig(), "-n", w.namespace, "adopt", c.key.Name,
+				"--rollback", "--dry-run").CombinedOutput()
+			if refused := strings.Contains(string(said), "can be no rollback"); refused != (name == "EmptyDir") || refused != (err != nil) {
+				t.Errorf("adopt --rollback: %v\n%s", err, said)
+			}
+
 			// A GitOps tool starts the source again.
 			w.kubectl("scale", "deployment", source.Name, "--replicas=1")
 			stop := fmt.Sprintf("kubectl -n %s scale deployment/%s --replicas=0", w.namespace, source.Name)

@@ -107,6 +107,11 @@ func adopt(ctx context.Context, p *cli.Plugin, o adoptOptions, name string) erro
 	if a.old, err = findOld(ctx, p, c, o.statefulSet); err != nil {
 		return err
 	}
+	if o.rollBack {
+		if err := a.findStoppedPods(ctx); err != nil {
+			return err
+		}
+	}
 	forward := stageOf(c) == "" && !o.rollBack && !o.cancelRollBack
 	if forward {
 		if err := a.check(ctx); err != nil {
@@ -268,6 +273,7 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 		a.say("If the source still runs, leave it running: the takeover may be canceled before it could stop")
 		a.printProgress()
 	case a.old.set == nil:
+		a.retrying(ctx, a.recordEphemeral(ctx))
 		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,
 			view.Clock(t.Deadline.Local()), a.stopByHand(t)))
 	default:
