@@ -25,6 +25,8 @@ import (
 //	3. Hand the PVC over, and follow    the EtcdCluster    follows the restore
 //	4. Put back the former value        the EtcdCluster    only deletes the upload
 //	5. Delete the upload
+//
+// For a new cluster, steps 4 and 5 follow the switch at once.
 type fileRestore struct {
 	*cli.Plugin
 	options restoreOptions
@@ -110,6 +112,9 @@ func (r fileRestore) prepareNew(ctx context.Context, name string, u *upload) (*v
 	}
 	c := r.NewCluster(name)
 	c.Spec.Restore = u.Restore
+	if err := checkRoomForUpload(ctx, r.Plugin, c); err != nil {
+		return nil, fmt.Errorf("nothing was created: %w", err)
+	}
 	if err := r.Source.Client.Create(ctx, c.DeepCopy(), client.DryRunAll); err != nil {
 		return nil, fmt.Errorf("nothing was created: %w", err)
 	}
@@ -126,7 +131,7 @@ func (r fileRestore) prepareInPlace(ctx context.Context, name string, u *upload)
 	if err != nil {
 		return nil, err
 	}
-	if err := r.checkNoDeletedUpload(ctx, c); err != nil {
+	if err := errors.Join(r.checkNoDeletedUpload(ctx, c), checkRoomForUpload(ctx, r.Plugin, c)); err != nil {
 		return nil, fmt.Errorf("nothing was changed: %w", err)
 	}
 	u.Restore.Replaces, u.Former = &id, lasting(c.Spec.Restore)

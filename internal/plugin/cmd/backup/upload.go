@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -17,6 +19,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
 )
@@ -30,7 +34,8 @@ type upload struct {
 	// name is the name of the PVC, the Job, and the Pod that receives the file.
 	name string
 	uploadRecord
-	owners []metav1.OwnerReference
+	owners  []metav1.OwnerReference
+	created time.Time
 }
 
 // uploadRecord is what a repeated command must know. It is written before spec.restore names the upload, and its JSON
@@ -67,7 +72,7 @@ func findUploads(ctx context.Context, p *cli.Plugin, cluster string) ([]upload, 
 	}
 	var found []upload
 	for _, pvc := range pvcs.Items {
-		u := upload{name: pvc.Name, owners: pvc.OwnerReferences}
+		u := upload{name: pvc.Name, owners: pvc.OwnerReferences, created: pvc.CreationTimestamp.Time}
 		if record, has := pvc.Annotations[jobs.AnnotationUpload]; has {
 			if err := json.Unmarshal([]byte(record), &u.uploadRecord); err != nil {
 				return nil, fmt.Errorf("read the annotation %s of PVC %s: %w", jobs.AnnotationUpload, pvc.Name, err)
@@ -110,10 +115,21 @@ func (u upload) isInPlace() bool { return u.Restore != nil && u.Restore.Replaces
 // hasSwitched reports whether the cluster has other data than before the upload. The operator then no longer reads the
 // file.
 func (u upload) hasSwitched(c *v1alpha1.EtcdCluster) bool {
-	if u.isInPlace() {
-		return ptr.Deref(c.Status.ClusterID, *u.Restore.Replaces) != *u.Restore.Replaces
+	return u.Restore != nil && hasSwitched(c, u.Restore)
+}
+
+// switchTime returns when the cluster started with the file's data. If the bootstrap record does not say, it returns
+// the earliest time at which that can have been.
+func (u upload) switchTime(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster) time.Time {
+	var record corev1.ConfigMap
+	if p.Source.Client.Get(ctx, p.Key(metadata.LatchName(c.Name)), &record) != nil {
+		return u.created
 	}
-	return u.Restore != nil && (c.Status.Origin != nil || cli.AsSpecified(c))
+	latch, err := records.ParseLatch(&record)
+	if err != nil || !strings.Contains(latch.Origin, jobs.OriginSnapshotFile) {
+		return u.created
+	}
+	return latch.Since
 }
 
 // saveRecord also shows that the PVC can be handed over, before the cluster changes.
