@@ -38,18 +38,21 @@ var credentialForms = []struct {
 var (
 	// sensitiveName matches the environment variables whose values are likely to be credentials, and fileName those
 	// among them that only name a file.
-	sensitiveName = regexp.MustCompile(`(?i)SECRET|PASSW|PASSPHRASE|TOKEN|CREDENTIAL|KEY|CONNECTION_STRING|HEADER`)
-	fileName      = regexp.MustCompile(`^ETCDCTL_KEY$|_(FILE|PATH|DIR)$`)
-	proxyName     = regexp.MustCompile(`(?i)_PROXY$`)
+	sensitiveName = regexp.MustCompile(
+		`(?i)SECRET|PASSW|PASSPHRASE|TOKEN|CREDENTIAL|KEY|CONNECTION_STRING|HEADER|_(PASS|AUTH)$`)
+	fileName  = regexp.MustCompile(`^ETCDCTL_KEY$|_(FILE|PATH|DIR)$`)
+	proxyName = regexp.MustCompile(`(?i)_PROXY$`)
 	// proxyLogin matches the beginning of a proxy's address, which needs no scheme.
 	proxyLogin = regexp.MustCompile(`^(?:\w+://)?(.+)@`)
 )
+
+const redacted = "(redacted)"
 
 // shortestCredential keeps values such as "true" from being redacted everywhere.
 const shortestCredential = 6
 
 // redactor removes credentials from a text: those with a known form, and those that it has seen in an environment.
-// A spec's environment recurs in Pods, annotations and logs, so it looks for the value and not for its place.
+// Logs may quote a variable, so it looks for a likely credential everywhere. Other values are hidden only in objects.
 type redactor struct{ values []string }
 
 // addObjectEnv remembers the credentials that an object has as literal values. A workload may have those of an earlier
@@ -102,7 +105,7 @@ func (r *redactor) addValue(value string) {
 
 func (r *redactor) redact(text []byte) []byte {
 	for _, value := range r.values {
-		text = bytes.ReplaceAll(text, []byte(value), []byte("(redacted)"))
+		text = bytes.ReplaceAll(text, []byte(value), []byte(redacted))
 	}
 	for _, form := range credentialForms {
 		text = form.pattern.ReplaceAll(text, []byte(form.replacement))
@@ -125,12 +128,13 @@ func (r *redactor) marshal(object runtime.Object) ([]byte, error) {
 func (r *redactor) redactStrings(value any) any {
 	switch v := value.(type) {
 	case string:
-		return string(r.redact([]byte(v)))
+		return r.redactEmbedded(v)
 	case []any:
 		for i := range v {
 			v[i] = r.redactStrings(v[i])
 		}
 	case map[string]any:
+		hideVariables(v["env"])
 		for key := range v {
 			v[key] = r.redactStrings(v[key])
 		}

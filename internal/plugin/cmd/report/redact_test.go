@@ -35,25 +35,48 @@ func TestRedact_LiteralEnvironment(t *testing.T) {
 		{Name: "OTEL_EXPORTER_OTLP_HEADERS", Value: "authorization=Bearer MARK"},
 		{Name: "VENDOR_PASSPHRASE", Value: strings.Repeat(`MARK's "long" phrase `, 10)},
 		{Name: "VENDOR_PEM", Value: "-----BEGIN PRIVATE KEY-----\nMARK, with no end"},
+		{Name: "VENDOR_PIN", Value: "MARK"},
 		{Name: "AWS_REGION", Value: "eu-central-1"},
 	}}}}
 	spec, err := json.Marshal(c.Spec)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Annotations = map[string]string{corev1.LastAppliedConfigAnnotation: string(spec)}
-	text, err := new(redactor).marshal(c)
+	nested, err := json.Marshal(map[string]string{"template": string(spec)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := string(text)
-	if strings.Contains(got, "MARK") {
-		t.Errorf("a credential is left in:\n%s", got)
+	c.Annotations = map[string]string{
+		corev1.LastAppliedConfigAnnotation: string(spec), "record": string(nested), "packed": "H4sIAAAAMARK",
+		"earlier": `{"env": [{"name": "REMOVED", "value": "MARK"}], "size": 9007199254740993}`,
 	}
-	for _, want := range []string{"proxy.example:3128", "/var/run/token", `"true"`, "eu-central-1"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("%s is missing in:\n%s", want, got)
+	r := new(redactor)
+	text, err := r.marshal(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, hidden := range []string{"MARK", "proxy.example", "/var/run/token", "true", "eu-central-1"} {
+		if strings.Contains(string(text), hidden) {
+			t.Errorf("%s is left in:\n%s", hidden, text)
 		}
+	}
+	if !strings.Contains(string(text), "AWS_REGION") || !strings.Contains(string(text), "9007199254740993") {
+		t.Errorf("more than the values is hidden in:\n%s", text)
+	}
+	const harmless = " in eu-central-1 at proxy.example:3128 is true"
+	if got := string(r.redact([]byte("MARK&one" + harmless))); got != "(redacted)"+harmless {
+		t.Errorf("the log says %s", got)
+	}
+}
+
+func TestRedact_KeepsTheOperatorsVariables(t *testing.T) {
+	pod := &corev1.Pod{Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Env: []corev1.EnvVar{
+		{Name: "NO_PROXY", Value: "*"}, {Name: "ETCDCTL_KEY", Value: "/tls/tls.key"},
+		{Name: "no_proxy", Value: "MARK"}, {Name: "ETCDCTL_USER", Value: "root:MARK"}, {Name: "INJECTED", Value: "MARK"},
+	}}}}}
+	text, err := new(redactor).marshal(pod)
+	if got := string(text); err != nil || strings.Contains(got, "MARK") || strings.Count(got, redacted) != 3 {
+		t.Errorf("got the error %v, and:\n%s", err, got)
 	}
 }
 
