@@ -76,7 +76,7 @@ func showTop(ctx context.Context, p *cli.Plugin, o topOptions, name string) erro
 		return errors.New("interrupted")
 	}
 	c := view.Build(known).Clusters[0]
-	writeLoads(p.Out, c, reads)
+	writeLoads(p.Out, c, reads, err)
 	for _, fix := range c.Fixes {
 		fmt.Fprint(p.Out, view.Fold("  FIX:  ", fix, known.Time, p.Width()))
 	}

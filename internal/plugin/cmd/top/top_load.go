@@ -72,8 +72,13 @@ func timeRead(ctx context.Context, p *cli.Plugin, cluster, member string) time.D
 	return took
 }
 
-// writeLoads shows the members: first how they are doing, then what clients ask of them.
-func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration) {
+// writeLoads shows the members: first how they are doing, then what clients ask of them. failure is why a
+// member could not be measured, if one could not.
+func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration, failure error) {
+	unmeasured := "does not answer"
+	if gather.Forbidden(failure) {
+		unmeasured = "not measured, because " + gather.Why(failure)
+	}
 	writeMembers(out, c, "REQUESTS/S\t"+fsyncColumn+"\tCOMMIT P99\tREAD\tCPU\tMEMORY\tCONNS+FILES\tELECTIONS\tPEER PROBES",
 		func(m view.Member, l view.Load) []any {
 			return []any{
@@ -84,7 +89,7 @@ func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration) {
 		})
 	for _, m := range c.Members {
 		if (m.Load == nil && !m.DiskStalled) || m.Message != "" {
-			fmt.Fprintf(out, "  %s: %s\n", m.Name, view.Clean(cmp.Or(m.Message, "does not answer")))
+			fmt.Fprintf(out, "  %s: %s\n", m.Name, view.Clean(cmp.Or(m.Message, unmeasured)))
 		}
 	}
 	averaged := func(m view.Member) bool { return strings.Contains(roundTrips(c, *m.Load), "*") }

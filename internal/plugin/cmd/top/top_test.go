@@ -1,6 +1,7 @@
 package top
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -59,7 +60,7 @@ func TestTop_MemberIsDown(t *testing.T) {
 	k.Answers = k.Answers[1:]
 	c, reads := view.Build(*k).Clusters[0], map[string]time.Duration{"demo-1": time.Second, "demo-2": time.Millisecond}
 	var out strings.Builder
-	writeLoads(&out, c, reads)
+	writeLoads(&out, c, reads, nil)
 	for _, want := range []string{"demo-0: does not answer", "REQUESTS/S", "FSYNC P99", "1000 ms", "BUSY: demo-1 sends"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the output lacks %q:\n%s", want, &out)
@@ -77,7 +78,7 @@ func TestTop_MemberAcceptsNoConnection(t *testing.T) {
 	k := viewtest.Loaded(viewtest.World(), 0)
 	k.Answers[2].HandshakeLate = true
 	var out strings.Builder
-	writeLoads(&out, view.Build(*k).Clusters[0], nil)
+	writeLoads(&out, view.Build(*k).Clusters[0], nil, nil)
 	if want := "BUSY: demo-2 did not accept a new connection"; !strings.Contains(out.String(), want) {
 		t.Errorf("the output lacks %q:\n%s", want, &out)
 	}
@@ -98,10 +99,22 @@ func TestTop_StorageBlocksTheMetrics(t *testing.T) {
 	k := viewtest.Loaded(viewtest.World(), 0)
 	k.Answers[2] = view.Answer{Namespace: "shop", Member: "demo-2", Blocked: true}
 	var out strings.Builder
-	writeLoads(&out, view.Build(*k).Clusters[0], nil)
+	writeLoads(&out, view.Build(*k).Clusters[0], nil, nil)
 	for _, want := range []string{"demo-2 - STALLED", "BUSY: demo-2 answers small requests", "MTU"} {
 		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("the output lacks %q:\n%s", want, &out)
 		}
+	}
+}
+
+func TestLoads_NameAMissingPermission(t *testing.T) {
+	k := viewtest.World()
+	k.Answers = nil
+	var out strings.Builder
+	writeLoads(&out, view.Build(*k).Clusters[0], nil,
+		errors.New(`User "a" cannot create resource "pods/portforward" in API group ""`))
+	if text := out.String(); strings.Contains(text, "does not answer") ||
+		!strings.Contains(text, "demo-0: not measured, because you do not have permission to create pods/portforward") {
+		t.Errorf("the members are blamed:\n%s", text)
 	}
 }
