@@ -26,20 +26,20 @@ var (
 	notProse  = regexp.MustCompile(`'[^']*'| -- .*| (-[a-z]|--source|--leased-keys) \S+`)
 	plainWord = regexp.MustCompile(`^[a-z']+$`)
 	// named matches a command that has its namespace, or needs none. The last alternative is filled in as a whole.
-	named = regexp.MustCompile(` (-n|--namespace) %| --all-namespaces| (nodes?|pv|storageclass|volumeattachments)\b|` +
+	named = regexp.MustCompile(` (-n|--namespace) %| (--all-namespaces|-A)\b| (nodes?|pv|storageclass|volumeattachments)\b|` +
 		`^kubectl (quorate (explain|check)|apply)\b|^kubectl (-n )?%s$`)
 	// unnamedCluster matches a plugin command whose first argument is missing.
-	unnamedCluster = regexp.MustCompile(`^kubectl quorate [a-z-]+ -`)
+	unnamedCluster = regexp.MustCompile(`^kubectl quorate [a-z-]+ -[n-]`)
 	// argumentInProse matches a command that is an action's argument, and that more words follow.
 	argumentInProse = regexp.MustCompile(`\b(run|with) %(\[\d\])?s (instead|to|and|or|if|first|shows)\b`)
 )
 
-// TestCommands_CanBePasted reads every text of the operator that has a command, so also all actions.
+// TestCommands_CanBePasted reads every text of the operator and the views that has a command, so also all actions.
 func TestCommands_CanBePasted(t *testing.T) {
 	count := 0
-	for _, dir := range []string{"controllers", "internal/cluster", "internal/operator", "internal/archive"} {
+	for _, dir := range []string{"controllers", "internal/cluster", "internal/operator", "internal/archive", "internal/plugin/view"} {
 		eachFile(t, dir, false, func(path string, source []byte) {
-			if path == "internal/cluster/reasons/command.go" {
+			if path == "internal/cluster/reasons/command.go" || strings.Contains(path, "/viewtest/") {
 				return
 			}
 			for _, text := range texts(t, path, source) {

@@ -30,6 +30,7 @@ var scenes = []struct {
 }{
 	{"200-clusters", "", viewtest.Many(
 		200, "quorum-lost", "other-scripts", "starting", "node-away", "upgrading", "hibernated", "paused", "operator-gone",
+		"unprotected", "archived",
 	)},
 	{"serving", "shop/demo", viewtest.In("serving")},
 	{"node-away", "shop/demo", viewtest.In("node-away")},
@@ -44,6 +45,7 @@ var scenes = []struct {
 	{"busy", "shop/demo", viewtest.In("busy")},
 	{"slow-member", "shop/demo", viewtest.In("slow-member")},
 	{"rejected-client", "shop/demo", viewtest.In("rejected-client")},
+	{"users", "shop/demo", viewtest.In("users")},
 	{"archived", "shop/demo", viewtest.In("archived")},
 }
 
@@ -105,7 +107,10 @@ func says(text string) chromedp.Action[chromedp.Void] {
 	return until(fmt.Sprintf("document.querySelector('main').innerText.includes(%q)", text))
 }
 
-const focused = "document.activeElement.id"
+const (
+	focused       = "document.activeElement.id"
+	titleSaysLost = "document.title.includes('Connection lost')"
+)
 
 func TestPage_LayoutAndContrast(t *testing.T) {
 	w, ctx, address := browse(t, nil)
@@ -155,7 +160,10 @@ func TestPage_LiveUpdates(t *testing.T) {
 		t.Errorf("the title is %q", title)
 	}
 	w.set(nil)
-	run(ctx, t, says("Not updated since"), says("demo-0"))
+	run(ctx, t, says("Not updated since"), says("Connection lost"), says("demo-0"), until(titleSaysLost))
+	keep(ctx, t, "live-lost")
+	w.set(viewtest.In("serving"))
+	run(ctx, t, says("Nothing to do"))
 }
 
 func TestPage_PlotsLoadWhileOpen(t *testing.T) {
@@ -207,7 +215,8 @@ func TestPage_ReportsLostConnection(t *testing.T) {
 	t.Cleanup(stop)
 	run(ctx, t, chromedp.Navigate(address), says("Nothing to do"))
 	end()
-	run(ctx, t, until("document.getElementById('lost').innerText.startsWith('Not live')"), says("Nothing to do"))
+	run(ctx, t, until("document.getElementById('lost').innerText.startsWith('Not live')"), says("Connection lost"),
+		until(titleSaysLost))
 }
 
 func TestPage_WorksWithoutScripts(t *testing.T) {

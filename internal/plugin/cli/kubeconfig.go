@@ -3,6 +3,8 @@ package cli
 import (
 	"cmp"
 	"fmt"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // ContextName names the Kubernetes cluster that the plugin is connected to, because users often have several. Without
@@ -17,6 +19,19 @@ func (p *Plugin) ContextName() string {
 		return p.Source.Config.Host
 	}
 	return cmp.Or(p.Overrides.CurrentContext, config.CurrentContext, p.Source.Config.Host)
+}
+
+// ContextFlags are the flags with which another command reaches the same Kubernetes cluster; empty without a context.
+func (p *Plugin) ContextFlags() string {
+	name := p.ContextName()
+	if name == p.Source.Config.Host {
+		return ""
+	}
+	flags := "--context " + reasons.ShellQuote(name)
+	if path := p.Rules.ExplicitPath; path != "" {
+		flags += " --kubeconfig " + reasons.ShellQuote(path)
+	}
+	return flags
 }
 
 // explainUnknownUser adds a hint to a connection error if --user names no user of the kubeconfig. The commands that can

@@ -142,7 +142,7 @@ func (r *reading) events(ctx context.Context) {
 
 func (r *reading) archives(ctx context.Context) {
 	var list v1alpha1.EtcdArchiveList
-	r.miss("archives", r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace)))
+	r.miss(view.UnreadArchives, r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace)))
 	r.known.Archives = list.Items
 }
 

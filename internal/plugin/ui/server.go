@@ -28,6 +28,8 @@ type Server struct {
 	Why func(error) string
 	// Context names the Kubernetes cluster, as in the kubeconfig.
 	Context string
+	// Flags are added to the commands on a page.
+	Flags string
 	// Every is the refresh interval of an open page.
 	Every time.Duration
 
@@ -136,7 +138,7 @@ func (s *Server) record(p page.Page) []page.Sample {
 
 func (s *Server) document(w http.ResponseWriter, r *http.Request) {
 	place := page.Place{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
-	html, err := s.read(r.Context(), page.Page{Place: place, Context: s.Context}).Document()
+	html, err := s.read(r.Context(), page.Page{Place: place, Context: s.Context, Flags: s.Flags}).Document()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -149,7 +151,7 @@ func (s *Server) document(w http.ResponseWriter, r *http.Request) {
 func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	place := page.Place{Namespace: r.URL.Query().Get("namespace"), Name: r.URL.Query().Get("name")}
-	shown, last := page.Page{Place: place, Context: s.Context}, ""
+	shown, last := page.Page{Place: place, Context: s.Context, Flags: s.Flags}, ""
 	for {
 		shown = s.read(r.Context(), shown)
 		html, err := shown.Main()
@@ -160,9 +162,7 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 			last = string(html)
 			fmt.Fprintf(w, "event: main\ndata: %s\n\n", strings.ReplaceAll(last, "\n", "\ndata: "))
 		}
-		if shown.Read() {
-			fmt.Fprintf(w, "event: seen\ndata: %s\n\n", shown.Clock())
-		}
+		fmt.Fprintf(w, "event: seen\ndata: %s\n\n", shown.Clock()) // it also shows the page that it is live
 		if err := http.NewResponseController(w).Flush(); err != nil {
 			return
 		}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -17,6 +19,13 @@ func (a *Archive) setTimes(s v1alpha1.EtcdArchiveStatus) {
 	}
 	if s.LastProvenTime != nil {
 		a.TestPassed = &s.LastProvenTime.Time
+	}
+	for _, cond := range s.Conditions {
+		failed := cond.Status == metav1.ConditionFalse && cond.Type != v1alpha1.ConditionActionRequired
+		at := cond.LastTransitionTime.Time
+		if failed && !at.IsZero() && (a.failingSince == nil || at.Before(*a.failingSince)) {
+			a.failingSince = &at
+		}
 	}
 	for _, f := range s.Failures {
 		if f.Type == v1alpha1.ArchiveRunRestoreTest && f.Time != nil {

@@ -15,6 +15,8 @@ func (c Cluster) Concern(now time.Time) string {
 	switch failing := c.FailingArchives(); {
 	case len(failing) > 0:
 		return "backup " + failing[0].Name + ": " + failing[0].Message
+	case c.WithdrawnText() != "":
+		return c.WithdrawnText()
 	case len(c.Rejected) > 0:
 		return c.RejectedText(now)
 	case len(c.Busy) > 0:
@@ -29,17 +31,29 @@ func (c Cluster) NeedsAttention() bool { return c.Act || c.Concern(time.Time{}) 
 
 // Cause is the cluster's line in a list: what is wrong, or else what is happening. It is empty if there is neither.
 func (c Cluster) Cause(now time.Time) string {
-	concern := c.Concern(now)
-	if concern == "" || c.Act {
+	switch {
+	case c.concernLeads():
+		return c.Concern(now)
+	case c.ArchiveWaits() && !c.Act:
+		return c.Message + ". Also, " + c.Concern(now)
+	default:
 		return c.Message
 	}
-	if c.AtRest() || c.Message == "" {
-		return concern
+}
+
+// CauseSince is when the Cause began; nil if that is not known.
+func (c Cluster) CauseSince() *time.Time {
+	if !c.concernLeads() {
+		return c.Since
 	}
-	if c.ArchiveWaits() {
-		return c.Message + ". Also, " + concern
+	if failing := c.FailingArchives(); len(failing) > 0 {
+		return failing[0].failingSince
 	}
-	return c.Message
+	return nil
+}
+
+func (c Cluster) concernLeads() bool {
+	return c.NeedsAttention() && !c.Act && (c.AtRest() || c.Message == "")
 }
 
 // SinceOutage reports whether Since is the start of the outage, which the headline has already.

@@ -98,6 +98,9 @@ type Cluster struct {
 	Members  []Member    `json:"members"`
 	Archives []Archive   `json:"archives,omitempty"`
 	Recent   []Happening `json:"recent,omitempty"`
+	// Backup sums up the archives. Open reports whether any Pod can read and write.
+	Backup Backup `json:"backup"`
+	Open   bool   `json:"open,omitempty"`
 	// OldVolumes are the PVCs of former members, as after a rollback.
 	OldVolumes []string `json:"oldVolumes,omitempty"`
 	// LostVolumes reports whether a hibernated cluster has lost a volume.
@@ -105,6 +108,9 @@ type Cluster struct {
 	// Authentication reports whether the operator has enabled etcd authentication.
 	Authentication bool   `json:"authentication,omitempty"`
 	Users          []User `json:"users,omitempty"`
+	// Client is the user of the Secret NAME-client-tls. Like Unmanaged, it is nil without authentication.
+	Client    *User           `json:"client,omitempty"`
+	Unmanaged *UnmanagedUsers `json:"unmanagedUsers,omitempty"`
 	// Missing is what could not be read and would be shown here.
 	Missing []Gap `json:"missing,omitempty"`
 }
@@ -127,6 +133,9 @@ type Archive struct {
 	TestPassed *time.Time `json:"testPassed,omitempty"`
 	TestFailed *time.Time `json:"testFailed,omitempty"`
 	Gaps       int        `json:"gaps,omitempty"`
+
+	// failingSince is when its first condition turned false; nil if that is not known.
+	failingSince *time.Time
 }
 
 // Happening is a recent event.
@@ -140,19 +149,6 @@ type Happening struct {
 // ArchiveWaits reports whether one of the cluster's archives needs manual action.
 func (c Cluster) ArchiveWaits() bool {
 	return slices.ContainsFunc(c.Archives, func(a Archive) bool { return a.Act })
-}
-
-// urgency ranks a cluster for sorting. Lower is more urgent.
-func (c Cluster) urgency() int {
-	place := slices.Index(order, c.State)
-	switch {
-	case c.Act:
-		return place - len(order) - 1
-	case c.NeedsAttention():
-		return min(place, slices.Index(order, Waiting))
-	default:
-		return place
-	}
 }
 
 // Health is the exit code for scripts: 0 if the cluster matches its spec, 1 if it is available but changing or waiting,
@@ -198,6 +194,8 @@ func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Notes = notes(obj, c.Message)
 	c.Archives = archives(k, obj)
 	c.Authentication, c.Users = permissions.HasAuthentication(obj), usersOf(k, obj)
+	c.setOtherUsers(obj)
+	c.setProtection(k, obj)
 	c.Recent = recent(k, obj)
 	return c
 }

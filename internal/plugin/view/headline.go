@@ -53,8 +53,9 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	case progressing.Message != since.Message:
 		c.setCause(progressing)
 		c.Advice = NothingUrgent
+		since.LastTransitionTime = noticeSince(obj.Status.Waits, c.Message, since.LastTransitionTime)
 	}
-	if !since.LastTransitionTime.IsZero() {
+	if !since.LastTransitionTime.IsZero() && c.State != Paused { // no condition changes its status for a pause
 		c.Since = ptr.To(since.LastTransitionTime.Time)
 	}
 	c.setAction(obj, conditions)
@@ -71,6 +72,16 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	if c.Advice == nothingToDo && slices.ContainsFunc(obj.Status.Waits, reasons.IsNotice) {
 		c.Advice = NothingUrgent
 	}
+}
+
+// noticeSince is when the notice began that the message repeats, if it repeats one.
+func noticeSince(waits []v1alpha1.Wait, message string, otherwise metav1.Time) metav1.Time {
+	for _, w := range waits {
+		if reasons.IsNotice(w) && strings.Contains(strings.ToLower(message), strings.ToLower(w.Message)) {
+			return ptr.Deref(w.Since, otherwise)
+		}
+	}
+	return otherwise
 }
 
 // outageBegan is when a cluster that is down stopped serving. After a hibernation, Available has been False since that

@@ -73,6 +73,8 @@ func (m Member) Standing() string {
 	switch {
 	case m.Joining():
 		text = "Joining"
+	case m.Leaving():
+		text = "Leaving"
 	case m.onlySlow():
 		text = "Slow"
 	}
@@ -84,6 +86,9 @@ func (m Member) Standing() string {
 
 // Joining reports whether the member is a learner that has not caught up yet. Its message says what it waits for.
 func (m Member) Joining() bool { return m.Role == RoleLearner && m.Health == v1alpha1.HealthUnhealthy }
+
+// Leaving reports whether the member has stopped serving, and is being removed.
+func (m Member) Leaving() bool { return m.Role == RoleLeaving && m.Health != v1alpha1.HealthHealthy }
 
 func (m Member) onlySlow() bool { return m.Slow && m.Health == v1alpha1.HealthHealthy }
 

@@ -59,6 +59,9 @@ func majorityPlace(q *v1alpha1.QuorumStatus) string {
 // whoServes describes quorum health in a short phrase.
 func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 	q, count := c.Quorum, c.headcount()
+	if missing := ptr.Deref(obj.Spec.Replicas, 0) - q.Voters; missing > 0 && c.State == Degraded {
+		count += fmt.Sprintf(" and %d missing", missing)
+	}
 	switch {
 	case c.LostVolumes:
 		return "members stopped, but a volume is lost"

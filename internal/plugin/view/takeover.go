@@ -37,7 +37,8 @@ func TakeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	case result == v1alpha1.TakeOverSwitched:
 		return []string{"took over " + Source(t) + ": remove spec.adopt once the source is deleted"}
 	case result == v1alpha1.TakeOverRollingBack:
-		stage = "being rolled back, and WRITES MAY FAIL. To finish: " + resume + " --rollback (or --cancel-rollback)"
+		stage = "being rolled back, and WRITES MAY FAIL. To finish: " + resume + " --rollback. To cancel that: " +
+			resume + " --cancel-rollback"
 	case result == v1alpha1.TakeOverRolledBack:
 		stage = "rolled back. The source accepts writes, and this cluster never starts again"
 	case result == v1alpha1.TakeOverCanceled:

@@ -76,6 +76,9 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	for _, a := range c.FailingArchives() {
 		fold(b, "  BACKUP: ", a.Name+": "+a.Message, now, width)
 	}
+	if withdrawn := c.WithdrawnText(); withdrawn != "" {
+		fold(b, "  ACCESS: ", withdrawn, now, width)
+	}
 	if rejected := c.RejectedText(now); rejected != "" {
 		fold(b, "  REJECTED: ", rejected, now, width)
 	}
@@ -104,13 +107,16 @@ func (c Cluster) when(now time.Time) string {
 
 // todo is the advice when the cluster itself needs no action.
 func (c Cluster) todo() string {
+	calm := c.Advice == nothingToDo || c.Advice == NothingUrgent
 	switch {
 	case !c.State.Serves() && c.State != Hibernated && c.Advice == nothingToDo:
 		return notYet
 	case c.ArchiveWaits():
 		return "backups need attention"
-	case c.Advice == nothingToDo && slices.ContainsFunc(c.Archives, Archive.failing):
+	case calm && slices.ContainsFunc(c.Archives, Archive.failing):
 		return "backups are not up to date, but " + notYet
+	case calm && c.WithdrawnText() != "":
+		return "see below why, and how to end that access"
 	case c.Advice == nothingToDo && slices.ContainsFunc(c.Archives, func(a Archive) bool { return a.Starting }):
 		return "backups are starting, and " + notYet
 	default:
@@ -202,31 +208,47 @@ func writeMissing(b *strings.Builder, missing []Gap, now time.Time, width int) {
 // Text renders all clusters for a terminal, one per line.
 func (o Overview) Text(width int) string {
 	var b strings.Builder
-	b.WriteString(o.Summary + "\n")
+	fold(&b, "", o.Summary, o.Time, width)
+	if o.Unprotected != "" {
+		b.WriteString(o.Unprotected + "\n")
+	}
 	if len(o.Clusters) == 0 && o.namespace != "" {
 		b.WriteString("To search all namespaces: kubectl quorate status -A\n")
 	}
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	if len(o.Clusters) > 0 {
 		b.WriteString("\n")
-		fmt.Fprintln(table, "  NAMESPACE\tNAME\tSTATE\tHEALTHY\tETCD\tSINCE\tMESSAGE")
+		fmt.Fprintln(table, "  NAMESPACE\tNAME\tSTATE\tHEALTHY\tETCD\tBACKUP\tSINCE\tMESSAGE")
 	}
 	for _, c := range o.Clusters {
-		mark, since := "  ", "-"
-		if c.NeedsAttention() {
-			mark = "! "
-		}
-		if c.Since != nil {
-			since = Moment(*c.Since, o.Time)
-		}
-		fmt.Fprintf(table, "%s%s\t%s\t%s\t%d/%d\t%s\t%s\t%s\n", mark, c.Namespace, c.Name, c.State, c.Quorum.Healthy,
-			c.Quorum.Voters, cmp.Or(c.Version, unknown), since, Clean(Local(cmp.Or(c.Cause(o.Time), c.Summary), o.Time)))
+		fmt.Fprintln(table, strings.Join(c.row(o.Time), "\t"))
 	}
 	_ = table.Flush() // a strings.Builder takes everything
+	if len(o.Clusters) > 0 {
+		b.WriteString("\n" + NotInLists + "\n")
+	}
 	text := cut(b.String(), width)
 	b.Reset()
 	writeMissing(&b, o.Missing, o.Time, width)
 	return text + b.String()
+}
+
+// row is the cluster's line in the list.
+func (c Cluster) row(now time.Time) []string {
+	mark, since, message := "  ", "-", cmp.Or(c.Cause(now), c.Summary)
+	if c.NeedsAttention() {
+		mark = "! "
+	}
+	if at := c.CauseSince(); at != nil {
+		since = Moment(*at, now)
+	}
+	if c.Open && c.Group() >= GroupWorking {
+		message = "open to anyone; " + message
+	}
+	return []string{
+		mark + c.Namespace, c.Name, string(c.State), fmt.Sprintf("%d/%d", c.Quorum.Healthy, c.Quorum.Voters),
+		cmp.Or(c.Version, unknown), string(c.Backup), since, Clean(Local(message, now)),
+	}
 }
 
 // cut shortens lines that are wider than the terminal.

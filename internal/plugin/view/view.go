@@ -4,7 +4,6 @@ package view
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -79,12 +78,17 @@ type Gap struct {
 	Why  string `json:"why"`
 }
 
+// NotInLists says what a list leaves out, because reading it from every member would be slow.
+const NotInLists = "Rejected clients and load are checked only in the view of one cluster."
+
 // Overview lists all clusters, least healthy first.
 type Overview struct {
-	Time     time.Time `json:"time"`
-	Summary  string    `json:"summary"`
-	Clusters []Cluster `json:"clusters"`
-	Missing  []Gap     `json:"missing,omitempty"`
+	Time    time.Time `json:"time"`
+	Summary string    `json:"summary"`
+	// Unprotected counts the clusters that have no backup, or are open to anyone.
+	Unprotected string    `json:"unprotected,omitempty"`
+	Clusters    []Cluster `json:"clusters"`
+	Missing     []Gap     `json:"missing,omitempty"`
 
 	namespace string
 }
@@ -96,62 +100,12 @@ func Build(k Known) Overview {
 		o.Clusters = append(o.Clusters, viewOf(k, &k.Clusters[i]))
 	}
 	slices.SortStableFunc(o.Clusters, func(a, b Cluster) int {
-		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), strings.Compare(a.Namespace, b.Namespace),
-			strings.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(a.Group(), b.Group()), slices.Index(order, a.State)-slices.Index(order, b.State),
+			strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
 	})
-	o.Summary = summary(o.Clusters)
+	o.Summary, o.Unprotected = summary(o.Clusters), unprotected(o.Clusters)
 	if len(o.Clusters) == 0 && k.Namespace != "" {
 		o.Summary = "No etcd clusters found in namespace " + k.Namespace + "."
 	}
 	return o
-}
-
-// summary is the headline for all clusters. It starts with those that need action.
-func summary(clusters []Cluster) string {
-	if len(clusters) == 0 {
-		return "No etcd clusters found."
-	}
-	act, archives, down, degraded, works, asleep, going := 0, 0, 0, 0, 0, 0, 0
-	for _, c := range clusters {
-		switch {
-		case c.Act:
-			act++
-		case c.ArchiveWaits():
-			archives++
-		case c.State == Degraded:
-			degraded++
-		case c.State == Hibernated:
-			asleep++
-		case c.State == Deleting:
-			going++
-		case !c.State.Serves():
-			down++
-		case c.State == Working || c.State == Waiting:
-			works++
-		}
-	}
-	rest := len(clusters) - act - archives - down - degraded - works - asleep - going
-	var parts []string
-	for _, part := range []struct {
-		n         int
-		one, many string
-	}{
-		{act, "needs action", "need action"}, {archives, "has a backup problem", "have a backup problem"},
-		{down, "is unavailable", "are unavailable"}, {degraded, "is degraded", "are degraded"},
-		{works, "is being updated or waiting", "are being updated or waiting"},
-		{rest, "is serving", "are serving"}, {asleep, "is hibernated", "are hibernated"},
-		{going, "is being deleted", "are being deleted"},
-	} {
-		switch {
-		case part.n == 1:
-			parts = append(parts, "1 cluster "+part.one)
-		case part.n > 1:
-			parts = append(parts, fmt.Sprintf("%d clusters %s", part.n, part.many))
-		}
-	}
-	text := strings.Join(parts, ", ") + "."
-	if act+archives+down+degraded == 0 && !slices.ContainsFunc(clusters, Cluster.NeedsAttention) {
-		return "Nothing to do: " + text
-	}
-	return text
 }

@@ -35,15 +35,8 @@ func TestTextOfACluster(t *testing.T) {
 }
 
 func TestTextOfAllClusters(t *testing.T) {
-	var all view.Known
-	for _, name := range []string{
-		"serving", "quorum-lost", "hibernated", "node-away", "upgrading", "waiting-for-a-person",
-	} {
-		k := viewtest.In(name)
-		k.Clusters[0].Name = name
-		all.Clusters = append(all.Clusters, k.Clusters[0])
-		all.Time, all.Operator = k.Time, k.Operator
-	}
+	all := *viewtest.Many(11, "serving", "quorum-lost", "hibernated", "node-away", "upgrading", "waiting-for-a-person",
+		"archived", "paused", "starting", "unprotected", "upgrade-waiting")
 	all.Unread = []view.Gap{{What: "clusters in other namespaces", Why: "you may list them in namespace shop only"}}
 	o := view.Build(all)
 	if o.Health() != 2 {
@@ -99,7 +92,7 @@ func TestOverview_MarksAndExplainsABackupProblem(t *testing.T) {
 	k := viewtest.In("archived")
 	k.Clusters = append(viewtest.Many(1).Clusters, k.Clusters...)
 	k.Clusters[0].Namespace = "a"
-	first := strings.Split(view.Build(*k).Text(0), "\n")[3]
+	first := strings.Split(view.Build(*k).Text(0), "\n")[4]
 	if !strings.HasPrefix(first, "! shop") || !strings.Contains(first, "the bucket backups does not exist") {
 		t.Errorf("the first row is %q, want the marked cluster with the cause", first)
 	}

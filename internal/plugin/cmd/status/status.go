@@ -72,6 +72,9 @@ func showStatus(ctx context.Context, p *cli.Plugin, o statusOptions, name string
 		if err != nil {
 			return err
 		}
+		if p.Overrides.CurrentContext != "" && scope.Name != "" && o.output == "text" {
+			text = view.WithFlags(text, p.ContextFlags())
+		}
 		if !o.watch {
 			fmt.Fprint(p.Out, text)
 			return healthStatus(overview)

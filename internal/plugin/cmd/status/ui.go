@@ -60,7 +60,9 @@ func serveUI(ctx context.Context, p *cli.Plugin, o uiOptions) error {
 		return fmt.Errorf("serve the page: %w", err)
 	}
 	read := func(ctx context.Context, at uipage.Place) (view.Overview, error) { return readPage(ctx, p, at) }
-	s := &ui.Server{Read: read, Why: gather.Why, Context: p.ContextName(), Every: cli.RefreshInterval}
+	s := &ui.Server{
+		Read: read, Why: gather.Why, Context: p.ContextName(), Flags: p.ContextFlags(), Every: cli.RefreshInterval,
+	}
 	server := &http.Server{
 		Handler: s.Handler(), ReadHeaderTimeout: 10 * time.Second,
 		BaseContext: func(net.Listener) context.Context { return ctx },

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-// Group is a set of clusters with the same severity.
+// Group is the clusters of one view.Group.
 type Group struct {
 	ID, Title string
 	// Calm groups are healthy and are shown compactly.
@@ -22,34 +22,16 @@ type Group struct {
 
 // Groups returns all clusters by severity, worst first.
 func (p Page) Groups() []Group {
-	groups := []Group{
-		{ID: "act", Title: "Action required"},
-		{ID: "down", Title: "Unavailable"},
-		{ID: "degraded", Title: "Degraded"},
-		{ID: "attention", Title: "Needs attention"},
-		{ID: "work", Title: "Updating, waiting or paused"},
-		{ID: "serving", Title: "Serving", Calm: true},
-		{ID: "hibernated", Title: "Hibernated", Calm: true},
-	}
-	for _, c := range p.Overview.Clusters {
-		place := 4
-		switch {
-		case c.Act:
-			place = 0
-		case c.State == view.Degraded:
-			place = 2
-		case !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
-			place = 1
-		case c.NeedsAttention():
-			place = 3
-		case c.State == view.Serving:
-			place = 5
-		case c.State == view.Hibernated:
-			place = 6
+	var groups []Group
+	for _, c := range p.Overview.Clusters { // they are sorted by group
+		g := c.Group()
+		if len(groups) == 0 || groups[len(groups)-1].Title != g.Title() {
+			groups = append(groups, Group{ID: fmt.Sprint("group-", int(g)), Title: g.Title(), Calm: g >= view.GroupServing})
 		}
-		groups[place].Clusters = append(groups[place].Clusters, c)
+		last := &groups[len(groups)-1]
+		last.Clusters = append(last.Clusters, c)
 	}
-	return slices.DeleteFunc(groups, func(g Group) bool { return len(g.Clusters) == 0 })
+	return groups
 }
 
 // Zone is the members in one availability zone.

@@ -5,6 +5,7 @@
 const seen = document.getElementById("seen");
 const lost = document.getElementById("lost");
 let source;
+let watchdog;
 let pointed = null; // the pointer's position on the time axis, while it is over a plot
 
 function update(was, is) {
@@ -51,17 +52,34 @@ function point(event) {
   showPointed();
 }
 
+// The next update puts the headline and the title back.
+function showLost() {
+  const { subject, lost: words } = document.body.dataset, headline = document.querySelector("h1");
+  lost.textContent = `Not live: kubectl quorate ui has exited or is not responding. Last updated at ${seen.textContent}.`;
+  document.title = `(!) ${subject}: ${words}`;
+  headline.textContent = words;
+  headline.className = "answer act";
+}
+
+// A tunnel that drops causes no error. The server's slowest reading takes 30 seconds.
+function expectNews() {
+  clearTimeout(watchdog);
+  watchdog = setTimeout(() => { showLost(); listen(); }, 40000);
+}
+
 function listen() {
   source?.close();
+  expectNews();
   source = new EventSource(document.body.dataset.events);
   source.addEventListener("main", (event) => show(event.data));
   source.addEventListener("seen", (event) => {
     seen.textContent = event.data;
     lost.textContent = "";
+    expectNews();
     if (document.hidden) pause();
   });
   source.addEventListener("error", () => {
-    lost.textContent = `Not live: kubectl quorate ui has exited or is not responding. Last updated at ${seen.textContent}.`;
+    showLost();
     if (source.readyState === EventSource.CLOSED) setTimeout(listen, 5000);
   });
 }
@@ -69,6 +87,7 @@ function listen() {
 // Browsers open few connections to one server, so a hidden tab closes its own and polls occasionally.
 function pause() {
   source.close();
+  clearTimeout(watchdog);
   const again = setTimeout(listen, 30000);
   document.addEventListener("visibilitychange", () => { clearTimeout(again); listen(); }, { once: true });
 }

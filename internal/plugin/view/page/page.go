@@ -33,6 +33,8 @@ type Page struct {
 
 	// Context names the Kubernetes cluster, as in the kubeconfig.
 	Context string
+	// Flags make a pasted command reach that Kubernetes cluster, whatever the current context is by then.
+	Flags string
 	// Overview is what was read last. It is empty when nothing could ever be read.
 	Overview view.Overview
 	// History is the load of the cluster while the page has been open, the latest last.

@@ -46,7 +46,7 @@ func addLearner(w *planner.Planner, slot int, activity, want string) {
 		PeerURL: newMemberPeerURL(c, slot),
 	}, activity, want)
 	if w.Step() == nil && !w.WaitsFor(activity) {
-		w.Report(reasons.Wait(activity, want).Then("This is the next step"))
+		w.Report(reasons.Wait(activity, want).Then("A member is added next"))
 	}
 }
 
