@@ -40,21 +40,30 @@ func TestAdvice_ClassAndSeparationMeetFullNode(t *testing.T) {
 	}
 }
 
-func TestAdvice_FormerClassIsDeleted(t *testing.T) {
+// demo-0 outranks the other voter on its node, which has room for only one of them to grow.
+func TestAdvice_ResizeWouldEvictVoter(t *testing.T) {
 	for name, fix := range map[string]func(*nodePool){
-		"the class is created again": func(p *nodePool) { p.admission.deletedClass = "" },
-		"a node is added":            nodeIsAdded,
+		"the requests are lowered": userEdits(takingPercent(45)),
+		"another Pod leaves the node": func(p *nodePool) {
+			nodeIsAdded(p)
+			p.kube.cordon("node-0", true)
+			p.deletePods(p.kube.podsOf("node-0")[1].Name)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := poolAtRest(t, zonal("aaa"), 3, together(inMemory, requireNodes, inPriorityClass("low")))
-			p.kube.startAutoscaler(atMinimum)
-			lowClassIsDeleted(p)
-			p.edit(inPriorityClass("high"))
-			p.follow(advice.Follows(t, reasons.PriorityClassHeld.Action), func(string) {
-				p.shows("PriorityClass low does not exist")
+			p := poolAtRest(t, ofSameSize(zonal("aa")), 3, together(inPriorityClass("low"), takingPercent(40)))
+			lowClassIsRaised(p)
+			p.deletePods("demo-0")
+			p.wait(5 * time.Minute)
+			p.edit(takingPercent(70))
+			p.wait(5 * time.Minute)
+			p.follow(advice.Follows(t, reasons.FreeNodeToResize), func(string) {
+				p.shows("has no room to resize demo-0, and Kubernetes could evict the voter")
+				if got := p.pod("demo-1").Spec.Containers[0].Resources.Requests.Cpu().MilliValue(); got != 5600 {
+					t.Errorf("demo-1 has %dm of CPU, although its own node has room", got)
+				}
 				fix(p)
 			})
-			p.awaitClass()
 		})
 	}
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 
+	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -55,8 +56,13 @@ func (v reader) List(_ context.Context, into client.ObjectList, opts ...client.L
 	return meta.SetList(into, items)
 }
 
-// matchesFields applies a field selector, which is modeled only for events. One that names no object is about all.
+// matchesFields applies a field selector, which is modeled for a Pod's node and for events. An event that names no
+// object is about all.
 func matchesFields(obj client.Object, selector fields.Selector) bool {
+	if pod, isPod := obj.(*corev1.Pod); isPod && selector != nil {
+		node, named := selector.RequiresExactMatch("spec.nodeName")
+		return !named || node == pod.Spec.NodeName
+	}
 	event, isEvent := obj.(*eventsv1.Event)
 	return !isEvent || selector == nil || event.Regarding.UID == "" ||
 		selector.Matches(fields.Set{"regarding.uid": string(event.Regarding.UID), "type": event.Type})

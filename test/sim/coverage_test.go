@@ -61,6 +61,8 @@ var unreached = map[string]string{
 	"step RequestCertificates":               "no schedule uses cert-manager; the end-to-end tests do",
 	"step RecordVolumeVersion":               noFormer,
 	"step RecordSizeInSpec":                  noFormer,
+
+	"action the PriorityClass high is created again with a higher value": "only the schedules of mutants play it",
 }
 
 const (

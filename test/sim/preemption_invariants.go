@@ -47,3 +47,26 @@ func isReadyNode(node *corev1.Node) bool {
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 	})
 }
+
+// checkResize: no resize is sent for which the kubelet or the scheduler could evict a voter.
+func (k *kube) checkResize(pod *corev1.Pod) {
+	cpu := func(p *corev1.Pod) int64 { return p.Spec.Containers[0].Resources.Requests.Cpu().MilliValue() }
+	old, exists := get[*corev1.Pod](k.world.store, pod.Namespace, pod.Name)
+	node := k.node(pod.Spec.NodeName)
+	if !exists || node == nil || cpu(pod) <= cpu(old) || neverPreempts(pod) {
+		return
+	}
+	capacity, used, victim := node.Status.Allocatable.Cpu().MilliValue(), cpu(pod), ""
+	for _, other := range k.podsOf(node.Name) {
+		if other.UID == pod.UID || other.DeletionTimestamp != nil {
+			continue
+		}
+		used += cpu(other)
+		if other.Labels[metadata.LabelRole] == metadata.RoleVoter && priorityOf(other) < priorityOf(pod) {
+			victim = other.Name
+		}
+	}
+	if victim != "" && used > capacity && cpu(pod) <= capacity {
+		k.world.fail("the resize of %s does not fit its node, and evicts the voter %s", pod.Name, victim)
+	}
+}

@@ -182,6 +182,7 @@ func (w *caseWorld) observe(cluster *v1alpha1.EtcdCluster, nodes []*corev1.Node)
 	observer.Cache, w.now = objects, w.now.Add(time.Second)
 	c, err := observer.Observe(w.t.Context(), objects, cluster)
 	noError(w.t, err)
+	observer.AddRoomWithoutPreemption(w.t.Context(), c)
 	return c
 }
 

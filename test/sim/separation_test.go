@@ -34,6 +34,10 @@ func separationActions(w *world) []action {
 			class := pick(r, "class", []string{"high", "high", "low", "negative", "none"})
 			w.editSpec("PriorityClass "+class, inPriorityClass(strings.TrimSuffix(class, "none")))
 		}},
+		{"the PriorityClass high is created again with a higher value", 0, inZones, func(*draws) {
+			w.log("the PriorityClass high has a higher value")
+			w.admission.raisedClass = "high"
+		}},
 		{"the user restarts the members", 2, inZones, func(*draws) { w.restartAll() }},
 		{"the autoscaler changes", 4, inZones, func(r *draws) { k.startAutoscaler(drawAutoscaler(r, k)) }},
 		{"a node is added", 1, inZones, func(r *draws) { k.addNodeIn(zone(r)) }},

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -28,11 +29,14 @@ func (r resizer) Update(_ context.Context, obj client.Object, _ ...client.SubRes
 }
 
 func (r resizer) Patch(
-	_ context.Context, obj client.Object, patch client.Patch, _ ...client.SubResourcePatchOption,
+	_ context.Context, obj client.Object, patch client.Patch, opts ...client.SubResourcePatchOption,
 ) error {
 	data, err := patch.Data(obj)
 	if err != nil {
 		return fmt.Errorf("encode the patch: %w", err)
+	}
+	if slices.Contains(opts, client.SubResourcePatchOption(client.DryRunAll)) {
+		return r.c.world.store.patch(obj, data, func(client.Object) error { return nil })
 	}
 	return r.c.write("resize", obj, func() error { return r.c.world.store.patch(obj, data, r.resize) })
 }
@@ -42,6 +46,7 @@ func (r resizer) resize(obj client.Object) error {
 	if !isPod {
 		return fmt.Errorf("resize of a %s", kindOf(obj))
 	}
+	r.c.world.kube.checkResize(pod)
 	return r.c.world.store.resize(pod)
 }
 

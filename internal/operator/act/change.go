@@ -67,7 +67,8 @@ func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*c
 // resizePod changes a Pod's CPU and memory in place, and then records the new resources on the Pod. After a crash in
 // between, the same change is sent again and does nothing. A rejection is also recorded on the Pod, so that the Pod is
 // recreated instead, unless Kubernetes would reject the new Pod as well.
-func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizePod) error {
+func (e *Executor) resizePod(ctx context.Context, c *state.Cluster, s steps.ResizePod) error {
+	w := e.writer(c)
 	c = member.ClusterFor(c, s.Member)
 	pod, err := readLivePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
@@ -79,8 +80,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeP
 	}
 	before := pod.DeepCopy()
 	member.ChangeResources(pod, c.Object)
-	patch := owned.Patch(before)
-	err = w.SubResource("resize").Patch(ctx, pod, patch)
+	err = e.sendResize(ctx, c, before, pod)
 	switch {
 	case isResizeImpossible(err), isPodRejection(err) && wouldAcceptNewPod(ctx, w, c, s.Member, ""):
 		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity) ||

@@ -127,12 +127,6 @@ func isWebhookUnreachable(err error) bool {
 func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, err error) {
 	ctx, cancel := withDetachedWriteTimeout(ctx)
 	defer cancel()
-	if l.Start.HeldClass != nil {
-		pod := podWithOwnPriorityClass(w.cluster, l)
-		if err := w.Create(ctx, pod, client.DryRunAll); isPodRejection(err) {
-			return false, fmt.Errorf("create %s: %w", kindAndName(pod), err)
-		}
-	}
 	switch {
 	case l.Volume == "":
 	case l.First:

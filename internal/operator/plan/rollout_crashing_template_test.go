@@ -50,6 +50,10 @@ func TestRollout_Resize_OOMKilledEphemeralMember(t *testing.T) {
 		"the only member is resized": {
 			cluster: enlarged(1), step: resized(enlarged(1)), blocked: []string{"QuorumLost", "StartingMember: demo-0"},
 		},
+		"not if that could evict a voter": {
+			cluster: enlarged(1).Member(0, func(m *state.Member) { m.Pod.Resize.WouldEvict = "bank/other-0" }),
+			blocked: []string{"QuorumLost", "Resizing of demo-0: bank/other-0", "StartingMember: demo-0"},
+		},
 		"a member is resized while no other serves": {
 			cluster: enlarged(3), step: resized(enlarged(3)),
 			blocked: []string{"QuorumLost", "StartingMember: demo-0"},

@@ -72,6 +72,14 @@ func AsProven(c *state.Cluster) *state.Cluster {
 	return &proven
 }
 
+// WithEachTemplate returns the cluster with each template that a new Pod could get: the spec's, and the proven one.
+func WithEachTemplate(c *state.Cluster) []*state.Cluster {
+	if Unproven(c) {
+		return []*state.Cluster{c, AsProven(c)}
+	}
+	return []*state.Cluster{c}
+}
+
 // WithTemplate returns the EtcdCluster with the template in its spec, unless that is empty.
 func WithTemplate(c *v1alpha1.EtcdCluster, template string) *v1alpha1.EtcdCluster {
 	from, err := decode(template)
