@@ -54,7 +54,7 @@ func dropIssuers(p *cli.Plugin, c *v1alpha1.EtcdCluster) {
 
 // dropSelectedLabels removes the labels by which an existing Service would send its clients to the copy. It returns an
 // error if the labels that every cluster has are enough for that.
-func dropSelectedLabels(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster) error {
+func dropSelectedLabels(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, original string) error {
 	var services corev1.ServiceList
 	if err := p.Source.Client.List(ctx, &services, client.InNamespace(c.Namespace)); err != nil {
 		fmt.Fprintf(p.Err, "A Service that selects the original by a Pod label would select %s too. That was not "+
@@ -71,7 +71,7 @@ func dropSelectedLabels(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdClus
 		}
 		if selectsMembers(svc, c) && slices.ContainsFunc(svc.Spec.Ports, leadsToClientPort) {
 			return fmt.Errorf("nothing was created: Service %s selects every etcd in the namespace, so its clients would "+
-				"reach %s too. Add the label %s to its selector", svc.Name, c.Name, metadata.LabelCluster)
+				"reach %s too. Add the label %s=%s to its selector", svc.Name, c.Name, metadata.LabelCluster, original)
 		}
 	}
 	if c.Spec.NetworkPolicy == nil && !maps.Equal(before.Labels, network.MemberTarget(c).Labels) {

@@ -122,7 +122,7 @@ func (u upload) hasSwitched(c *v1alpha1.EtcdCluster) bool {
 // the earliest time at which that can have been.
 func (u upload) switchTime(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster) time.Time {
 	var record corev1.ConfigMap
-	if p.Source.Client.Get(ctx, p.Key(metadata.LatchName(c.Name)), &record) != nil {
+	if err := p.Source.Client.Get(ctx, p.Key(metadata.LatchName(c.Name)), &record); err != nil {
 		return u.created
 	}
 	latch, err := records.ParseLatch(&record)
