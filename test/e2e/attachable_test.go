@@ -85,7 +85,7 @@ func (c *cluster) runAdvised(action string) {
 	c.kubectl(strings.Fields(strings.ReplaceAll(strings.TrimSuffix(command, "."), "'", ""))...)
 }
 
-func TestAttachable_DrainReportsMajorityOnOneNode(t *testing.T) {
+func TestAttachable_DrainLeavesNoMajorityOnOneNode(t *testing.T) {
 	c := onAttachable(t, 3)
 	ids, writing, evicted := c.ids(), c.write(), c.pod(c.leader())
 	c.cordon(evicted.Spec.NodeName)
@@ -94,14 +94,7 @@ func TestAttachable_DrainReportsMajorityOnOneNode(t *testing.T) {
 	c.reports("would break quorum")
 
 	c.open(evicted.Spec.NodeName)
-	action := c.advises(reasons.MajorityColocated, evicted.Spec.NodeName)
-	_, name, _ := strings.Cut(strings.TrimSuffix(action, "."), "delete pod ")
-	pod := c.pod(name)
-	c.runAdvised(action)
-	c.movesAway(pod)
-	if obj := c.get(); obj.Status.Quorum.MajorityNode != nil || len(obj.Status.Waits) > 0 {
-		t.Errorf("the action did not spread the members: %s", framework.ShortStatus(obj))
-	}
+	c.awaitMoveApart()
 	c.sameMembers(ids)
 	writing.nothingLost()
 	writing.gapAtMost(tolerable)
@@ -121,7 +114,7 @@ func TestAttachable_DeadNodeKeepsVolumeUntilOutOfService(t *testing.T) {
 	c.movesAway(victim)
 	bringBack()
 	backInService()
-	c.advises(reasons.MajorityColocated, node)
+	c.reports("Node " + node + " has room, so the operator will move")
 	c.sameMembers(ids)
 	writing.nothingLost()
 }

@@ -32,19 +32,16 @@ func TestExamples_QuickStartAndMaintenance(t *testing.T) {
 	r.follow("operate/delete-and-resume.md", "Delete a cluster and keep its data")
 }
 
-// The reader has the quick start's cluster, with required zones, and an application in another namespace.
+// The reader has the quick start's cluster, and an application in another namespace.
 func TestExamples_Connect(t *testing.T) {
 	t.Parallel()
 	r, web := newReader(t), newWorld(t)
-	r.edits = append(r.edits, "\n  # ", "\n  ", "web", web.namespace)
+	r.edits = append(r.edits, "web", web.namespace)
 	r.useNamespaceFor("storage")
 	r.follow("start.md", "Create a cluster")
 	manifest, err := os.ReadFile(filepath.Join(r.dir, "cluster.yaml"))
 	r.must(err)
 	r.manifest = string(manifest)
-	if got := r.kubectl("get", "pod/demo-0", "-o", "jsonpath={.spec.topologySpreadConstraints[*].minDomains}"); got != "3" {
-		t.Errorf("demo-0 requires %q zones, want 3", got)
-	}
 
 	r.follow("operate/connect.md", "Give access", "Connect with a certificate", "Try the access",
 		"Connect from your laptop", "Connect with a password", "Renewal")

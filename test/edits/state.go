@@ -33,6 +33,8 @@ var records = regexp.MustCompile(strings.Join([]string{
 	`initial-cluster`, `INITIAL_CLUSTER`, `podAntiAffinity`,
 	// A Pod keeps this label once a member was drained.
 	`labels\.quorate\.dev/clients=`,
+	// Which Pods the default spread constraint counts depends on their nodes.
+	`labels\.quorate\.dev/apart=`,
 	`^ConfigMap/\S+ data\.`, `^Secret/c-root-user `,
 }, "|"))
 
@@ -89,12 +91,28 @@ func contentOf(obj unstructured.Unstructured) any {
 	for _, owner := range obj.GetOwnerReferences() {
 		content["owner."+owner.Kind] = true
 	}
+	if obj.GetKind() == "Pod" {
+		dropDefaultSpread(content["spec"].(map[string]any))
+	}
 	if data, has := content["data"].(map[string]any); has && obj.GetKind() == "Secret" {
 		for key, value := range data {
 			data[key] = describeSecret(key, value.(string))
 		}
 	}
 	return content
+}
+
+// dropDefaultSpread leaves out the operator's spread constraint. It follows the number of members at the Pod's
+// creation, like the default anti-affinity, because scaling restarts no member.
+func dropDefaultSpread(spec map[string]any) {
+	const field = "topologySpreadConstraints"
+	rules, _ := spec[field].([]any)
+	isDefault := func(rule any) bool { return strings.Contains(fmt.Sprint(rule), "quorate.dev/apart") }
+	rules = slices.DeleteFunc(rules, isDefault)
+	delete(spec, field)
+	if len(rules) > 0 {
+		spec[field] = rules
+	}
 }
 
 // describeSecret leaves out the random parts of a value.

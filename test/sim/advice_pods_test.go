@@ -458,7 +458,7 @@ func (w *advised) spreads() {
 
 func TestAdvice_AllMembersOnOneNode(t *testing.T) {
 	w := emptyWorld(t, 1)
-	w.apply(3)
+	w.apply(3, manualRepair)
 	w.rest()
 	w.spreads()
 	first, second := advice.Follows(t, reasons.AddNodesToSpread), advice.Follows(t, reasons.MoveMemberToSpread)
@@ -477,7 +477,7 @@ func TestAdvice_AllMembersOnOneNode(t *testing.T) {
 
 func TestAdvice_MajorityOnOneNodeWithMovableVolumes(t *testing.T) {
 	w := emptyWorld(t, 2)
-	w.apply(3)
+	w.apply(3, manualRepair)
 	w.rest()
 	w.joinNode()
 	w.kube.enterCloud(cloud{}, false)
@@ -505,7 +505,7 @@ func TestAdvice_SeparationRequiredLater(t *testing.T) {
 			{TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule},
 		}
 	}))
-	constrained := func(name string) bool { return len(w.pod(name).Spec.TopologySpreadConstraints) > 0 }
+	constrained := func(name string) bool { return hasOwnSpread(w.pod(name)) }
 	w.follow(advice.Follows(t, reasons.SeparateMember), func(text string) {
 		if slices.ContainsFunc([]string{"demo-0", "demo-1", "demo-2"}, constrained) {
 			t.Error("the rollout began while two volumes share a node")

@@ -146,7 +146,7 @@ func TestAdvice_AttemptGetsNoNode(t *testing.T) {
 }
 
 func TestAdvice_AutoscalerPacksMembers(t *testing.T) {
-	p := poolAtRest(t, zonal("aaa"), 3, defaultPlacement)
+	p := poolAtRest(t, zonal("aaa"), 3, optOutOfSpread)
 	p.kube.startAutoscaler(autoscaler{growth: 9, shrinks: true, packs: true, stopTime: 30 * time.Second})
 	p.wait(30 * time.Minute)
 	p.follow(advice.Follows(t, reasons.RequireSeparateNodes), p.editing(spreadOver("kubernetes.io/hostname")))

@@ -43,6 +43,7 @@ func (w *world) checkLatchUpdate(cm *corev1.ConfigMap) {
 		w.fail("the latch is overwritten with one that cannot be read: %v", err)
 		return
 	}
+	w.checkMove(live, cm)
 	w.checkOneBootstrap(live.UID, before)
 	w.checkOneBootstrap(live.UID, after)
 	if after.Formed && !before.Formed {

@@ -19,6 +19,7 @@ func mergeLabelKeys(pod *corev1.Pod) error {
 			problems = append(problems, mergeIntoSelector(term.LabelSelector, term.MatchLabelKeys, pod.Labels)...)
 		}
 	}
+	problems = append(problems, duplicateSpreads(pod)...)
 	for _, s := range pod.Spec.TopologySpreadConstraints {
 		problems = append(problems, mergeIntoSelector(s.LabelSelector, s.MatchLabelKeys, pod.Labels)...)
 	}
@@ -26,6 +27,19 @@ func mergeLabelKeys(pod *corev1.Pod) error {
 		return apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, pod.Name, problems)
 	}
 	return nil
+}
+
+// duplicateSpreads refuses two constraints of the same strictness for one key (ValidateSpreadConstraintNotRepeat).
+func duplicateSpreads(pod *corev1.Pod) (problems field.ErrorList) {
+	seen := map[string]bool{}
+	for i, s := range pod.Spec.TopologySpreadConstraints {
+		pair := "{" + s.TopologyKey + ", " + string(s.WhenUnsatisfiable) + "}"
+		if seen[pair] {
+			problems = append(problems, field.Duplicate(field.NewPath("spec", "topologySpreadConstraints").Index(i), pair))
+		}
+		seen[pair] = true
+	}
+	return problems
 }
 
 // mergeIntoSelector ignores a key that the Pod has no label for, and refuses one that the selector then has twice.

@@ -39,7 +39,8 @@ func localIn(zones string) hardware     { return hardware{zones: zones} }
 
 func situations() []situation {
 	return slices.Concat(nodeFailures(), zoneFailures(), secondFailures(), refusedReplacements(),
-		maintenanceWork(), addedSeparation(), refusedSeparation(), sizeChanges(), singleMembers(), priorities())
+		maintenanceWork(), addedSeparation(), refusedSeparation(), sizeChanges(), singleMembers(), priorities(),
+		packingEvents(), movesNextToRules(), obstructedMoves())
 }
 
 func nodeFailures() []situation {

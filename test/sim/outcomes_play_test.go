@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -19,6 +20,8 @@ const (
 	calmTime = 20 * time.Minute
 	// neverReady is the minute of a cluster that is not Ready at the end.
 	neverReady = math.MaxInt16
+	// staysPacked is the time with a majority on one node, if that lasts until the end.
+	staysPacked = math.MaxInt16
 )
 
 // outcome is what users see of a case. Times are in minutes, rounded up.
@@ -27,6 +30,8 @@ type outcome struct {
 	ready int
 	// short is the time with fewer serving voters than both the old and the new spec ask for.
 	short, noQuorum int
+	// packed is the time in which one node runs a majority of three or more voters.
+	packed int
 	// removed counts the original members that etcd no longer lists.
 	removed int
 	// nodes is the number of nodes on which members serve in the end.
@@ -43,6 +48,7 @@ type referee struct {
 	began, troubled time.Time
 	members         []voter
 	short, noQuorum time.Duration
+	packed          time.Duration
 	removed         map[uint64]bool
 	result          outcome
 }
@@ -88,7 +94,11 @@ func (r *referee) watchUntil(end time.Duration, done func() bool) {
 }
 
 func (r *referee) measure() {
-	now, c, serving := r.truth(), r.cluster(), len(r.servingPods())
+	now, c, pods := r.truth(), r.cluster(), r.servingPods()
+	serving := len(pods)
+	if isPacked(now, pods) {
+		r.packed += r.pace
+	}
 	if serving < min(len(r.members), int(*c.Spec.Replicas)) {
 		r.short += r.pace
 	}
@@ -110,12 +120,26 @@ func (r *referee) measure() {
 	}
 }
 
+func isPacked(t truth, serving []*corev1.Pod) bool {
+	voters, _ := standing(t.members)
+	onNode, most := map[string]int{}, 0
+	for _, pod := range serving {
+		onNode[pod.Spec.NodeName]++
+		most = max(most, onNode[pod.Spec.NodeName])
+	}
+	return voters >= 3 && 2*most > voters
+}
+
 func (r *referee) summarize() outcome {
 	o, nodes := r.result, map[string]bool{}
 	for _, pod := range r.servingPods() {
 		nodes[pod.Spec.NodeName] = true
 	}
 	o.short, o.noQuorum = wholeMinutes(r.short), wholeMinutes(r.noQuorum)
+	o.packed = wholeMinutes(r.packed)
+	if isPacked(r.truth(), r.servingPods()) {
+		o.packed = staysPacked
+	}
 	o.removed, o.nodes = len(r.removed), len(nodes)
 	o.ready = wholeMinutes(r.troubled.Sub(r.began))
 	if r.troubled.Equal(r.now) {

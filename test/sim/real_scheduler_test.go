@@ -20,6 +20,9 @@ func TestRealScheduler(t *testing.T) {
 	t.Parallel()
 	plane := startControlPlane(t)
 	t.Run("an exhausted budget spares voters", func(t *testing.T) { checkBudgetRanksVictims(t, plane) })
+	t.Run("the label binds the default spread", func(t *testing.T) { checkLabelBindsSpread(t, plane) })
+	t.Run("a Pod that loses the label gets a node", func(t *testing.T) { checkPendingPodIsReleased(t, plane) })
+	t.Run("a policy's spread replaces the default", func(t *testing.T) { checkPolicySpreadWins(t, plane) })
 
 	seeds, played, seen := scope.Choose(8, 60)*len(separations()), 0, map[string]int{}
 	judge := func(t *testing.T, c schedulingCase) {

@@ -51,7 +51,7 @@ func scaleDownForRoom(r *draws, w *world) {
 	before := w.voterIDs()
 	switch pods := w.voterPods(); {
 	case w.failed():
-	case len(pods[0].Spec.TopologySpreadConstraints) > 0: // the survivors may be too uneven for any new Pod
+	case hasOwnSpread(pods[0]): // the survivors may be too uneven for any new Pod
 	case then == "a restart":
 		w.restartAll()
 	case then == "a Pod is deleted":

@@ -207,8 +207,11 @@ func settle(w *world) {
 			continue
 		}
 		if quiet++; quiet == rest {
-			checkReads(w)
-			checkNoPlaceholder(w)
+			w.checkApartLabels()
+			if !w.asksToMoveApart() {
+				checkReads(w)
+				checkNoPlaceholder(w)
+			}
 			return
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -42,7 +43,9 @@ func TestFindSpareNode_VotersShareANode(t *testing.T) {
 			together(1).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Affinity: &corev1.Affinity{
 					PodAntiAffinity: &corev1.PodAntiAffinity{
-						RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{TopologyKey: corev1.LabelHostname}},
+						RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
+							{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{}},
+						},
 					},
 				}}}
 			}), node("node-1", corev1.ConditionTrue), "",

@@ -17,9 +17,7 @@ import (
 // run on one of those.
 func PlacePlaceholder(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, counted []string, nodes *corev1.NodeSelector) {
 	user, own := PodTemplateSpec(c), PodMetadata(c, state.Incarnation{}).Labels
-	others := &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
-		{Key: metadata.LabelMember, Operator: metav1.LabelSelectorOpIn, Values: counted},
-	}}
+	others := withMemberNames(counted)
 	pod.Affinity = affinity(others, user.Affinity, state.Start{})
 	anti := &pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	*anti = placeholderTerms(*anti, c, others)
@@ -41,6 +39,12 @@ func PlacePlaceholder(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, counted []st
 		limited.RequiredDuringSchedulingIgnoredDuringExecution = intersect(nodes, RequiredTerms(user.Affinity))
 		pod.Affinity.NodeAffinity = &limited
 	}
+}
+
+func withMemberNames(names []string) *metav1.LabelSelector {
+	return &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+		{Key: metadata.LabelMember, Operator: metav1.LabelSelectorOpIn, Values: names},
+	}}
 }
 
 // placeholderTerms splits each anti-affinity term about members in two: one term for the counted Pods, and one for the

@@ -83,3 +83,22 @@ func TestLatch_OriginFormat(t *testing.T) {
 		t.Errorf("the origin is %q (%v), or is not written back", l.Origin, err)
 	}
 }
+
+func TestLatch_SpreadFormat(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Namespace, c.Name = "shop", "demo"
+	stored := Latch(c, NewLatch(c, 1, "token-1", 3, "3.6.16"))
+	if l, err := ParseLatch(stored); err != nil || l.Spread != (state.Spread{}) {
+		t.Errorf("a latch without the keys has %+v (%v)", l.Spread, err)
+	}
+	stored.Data["asked-for-node"], stored.Data["asked-for-node-count"] = "2027-01-05T12:00:00Z free-node", "2"
+	stored.Data["moved-apart"], stored.Data["moved-apart-count"] = "2027-01-05T12:05:00Z demo-1 uid relocation", "3"
+	l, err := ParseLatch(stored)
+	if err != nil || l.Spread.Asks.Count != 2 || l.Spread.Moves.Count != 3 || !cmp.Equal(stored.Data, Latch(c, l).Data) {
+		t.Errorf("the record is %+v (%v), or is not written back", l.Spread, err)
+	}
+	observed := state.Cluster{Latch: &l, Now: l.Spread.Moves.At}
+	if got := observed.RecentMove("demo-1"); got != state.ByRelocation || observed.RecentMove("demo-2") != "" {
+		t.Errorf("the move of demo-1 is %q", got)
+	}
+}
