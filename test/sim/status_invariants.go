@@ -87,7 +87,8 @@ func (w *world) checkNoFalseCalm(c *v1alpha1.EtcdCluster) {
 		w.fail("clients must reload the CA, but no action with a deadline is required:\n%s", describeStatus(c))
 	}
 	unwell := shown.State == plugin.Degraded || shown.State == plugin.Down || shown.IfItLasts != ""
-	if text := shown.Text(w.now, 0); (act || unwell) && says(text, "nothing to do") {
+	text := shown.Text(w.now, 0)
+	if calm := says(text, "nothing to do") || says(text, plugin.NothingUrgent); (act || unwell) && calm {
 		w.fail("the plugin says that there is nothing to do:\n%s", text)
 	}
 	degraded := meta.FindStatusCondition(conditions, v1alpha1.ConditionDegraded)

@@ -147,3 +147,18 @@ func TestAdvice_UpgradeWaiting(t *testing.T) {
 		w.follow(advice.Follows(t, reasons.UpgradeWaiting.Action), w.editing(upgradesNow))
 	})
 }
+
+func TestUpgradeWindow_MissingImage(t *testing.T) {
+	w := waitingUpgrade(t, "3.6.71")
+	w.kube.unpullable["3.6.71"] = true
+	w.now = windowOpens
+	minutesPass(w.world, 30)
+	if w.requiredAction() == "" {
+		t.Errorf("the closed window hides the failure: %s", describeStatus(w.cluster()))
+	}
+	w.edit(taggedRelease("3.6.18"))
+	w.rest()
+	if got := w.memberReleases(); got != "3.6.18" {
+		t.Errorf("the correction waits for the next window: the members run %s", got)
+	}
+}

@@ -109,7 +109,7 @@ func (c Cluster) when(now time.Time) string {
 func (c Cluster) todo() string {
 	calm := c.Advice == nothingToDo || c.Advice == NothingUrgent
 	switch {
-	case !c.State.Serves() && c.State != Hibernated && c.Advice == nothingToDo:
+	case !c.State.Serves() && c.State != Hibernated && calm:
 		return notYet
 	case c.ArchiveWaits():
 		return "backups need attention"
