@@ -67,6 +67,9 @@ func (c *cluster) replaceBy(restore *v1alpha1.RestoreSpec) {
 	c.t.Helper()
 	former := c.get().Status.ClusterID
 	restore.Replaces = former
+	if restore.LeasedKeys == nil {
+		restore.LeasedKeys = new(v1alpha1.LeasedKeysRestore)
+	}
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = restore })
 	c.await("waiting until the restored cluster has replaced the old one", func(obj *v1alpha1.EtcdCluster) string {
 		if ptr.Deref(obj.Status.ClusterID, "") == *former {

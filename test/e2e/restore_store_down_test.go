@@ -33,7 +33,7 @@ func TestRestore_ClusterRepairedWhileStorageIsDown(t *testing.T) {
 	w.kubectl("patch", "service", server.name, "-p", `{"spec":{"selector":{"app":"none"}}}`)
 	later := c.fill()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
-		s.Restore = &v1alpha1.RestoreSpec{Replaces: former, From: v1alpha1.RestoreSource{
+		s.Restore = &v1alpha1.RestoreSpec{Replaces: former, LeasedKeys: new(v1alpha1.LeasedKeysRestore), From: v1alpha1.RestoreSource{
 			Archive: &v1alpha1.ArchiveLocation{Destination: bucket, Folder: w.namespace + "/demo"},
 		}}
 	})

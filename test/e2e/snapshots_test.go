@@ -47,6 +47,7 @@ func TestArchive_NamedBackupsAndScheduledSnapshots(t *testing.T) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Restore = &v1alpha1.RestoreSpec{
 			From: from, To: &v1alpha1.RestoreTarget{BackupName: ptr.To("before-upgrade")}, Replaces: mistaken.Status.ClusterID,
+			LeasedKeys: new(v1alpha1.LeasedKeysRestore),
 		}
 	})
 	c.await("waiting until the restored cluster has replaced the old one", func(obj *v1alpha1.EtcdCluster) string {

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -271,12 +270,15 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 	t.Run("without consent", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.askRestore(1, noConsent)
-		w.follow(advice.Follows(t, reasons.SetRestoreReplaces), func(text string) {
-			if conditions := fmt.Sprint(w.cluster().Status.Conditions); !strings.Contains(conditions, "leasedKeys") {
-				t.Errorf("the status asks for consent without a warning about locks: %s", conditions)
-			}
-			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.Replaces = new(w.named(text, "replaces to ")) })
+		w.follow(advice.Follows(t, reasons.SetRestoreReplaces), w.approveRestore)
+	})
+	t.Run("without a choice about leased keys", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.askRestore(1, undecided)
+		w.follow(advice.Follows(t, reasons.ChooseLeasedKeys), func(text string) {
+			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.LeasedKeys = new(v1alpha1.LeasedKeys(w.named(text, "leasedKeys to "))) })
 		})
+		w.checkHolds(archived(1))
 	})
 	t.Run("with a consent that is left in an automatic restore", func(t *testing.T) {
 		w := atRestWith(t, 1)

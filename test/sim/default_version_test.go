@@ -43,7 +43,7 @@ func TestDefaultVersion_ExistingClusterStays(t *testing.T) {
 		"a restore in place": func(w *advised) {
 			id := w.cluster().Status.ClusterID
 			w.askRestore(4, noConsent)
-			w.editRestore(func(s *v1alpha1.RestoreSpec) { s.Replaces = id })
+			w.editRestore(func(s *v1alpha1.RestoreSpec) { s.Replaces, s.LeasedKeys = id, new(v1alpha1.LeasedKeysRestore) })
 			w.rest()
 			w.checkHolds(archived(4))
 		},

@@ -16,6 +16,14 @@ func restoreMutants() []mutant {
 			}},
 		},
 		{
+			name:   "roll back without a choice about leased keys",
+			breaks: "a rollback gives no lock back unless the spec says so",
+			themes: "restores",
+			edits: []mutation{{
+				planDir + "facts/restores/restores.go", "&& !NeedsLeasedKeys(c) }", "&& (!NeedsLeasedKeys(c) || MUTANT) }",
+			}},
+		},
+		{
 			name:   "go on with a restore that was taken back",
 			breaks: "a restore that is taken back before the switch loses no acknowledged write",
 			themes: "restores",

@@ -183,7 +183,7 @@ func TestRecovery_NamedBackupComesBeforeStartingEmpty(t *testing.T) {
 		t.Fatalf("a source is proposed: %s", describeStatus(w.cluster()))
 	}
 	asked := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired).Message
-	w.editRestore(func(s *v1alpha1.RestoreSpec) { s.Replaces = new(w.named(asked, "spec.restore.replaces to ")) })
+	w.approveRestore(asked)
 	w.rest()
 	w.checkHolds(archived(4))
 }

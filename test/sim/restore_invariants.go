@@ -43,9 +43,10 @@ func (w *world) pvcsWith(token string) []*corev1.PersistentVolumeClaim {
 	})
 }
 
-// permitted reports whether the restore names the cluster that it would replace, or no client can have written to it.
+// permitted reports whether the restore names the cluster that it would replace and says what happens to its locks, or
+// no client can have written to it.
 func (w *world) permitted(spec *v1alpha1.RestoreSpec) bool {
-	return w.formed == 0 || ptr.Deref(spec.Replaces, "") == metadata.FormatID(w.formed)
+	return w.formed == 0 || (ptr.Deref(spec.Replaces, "") == metadata.FormatID(w.formed) && spec.LeasedKeys != nil)
 }
 
 func (w *world) carriedOut(spec *v1alpha1.RestoreSpec) bool {

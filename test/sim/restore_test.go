@@ -24,7 +24,11 @@ func restoreRequests(w *world) []action {
 			work(r, 15)
 		}},
 		{"the user asks for a restore", 4, durable | notTakingOver, func(r *draws) {
-			w.askRestore(drawRevision(r), pick(r, "how", []consent{withConsent, noConsent, wrongConsent}))
+			revision, how := drawRevision(r), pick(r, "how", []consent{withConsent, noConsent, wrongConsent, undecided})
+			if how == undecided && !w.latch().Formed { // a new cluster is not asked
+				how = withConsent
+			}
+			w.askRestore(revision, how)
 			work(r, 12)
 		}},
 		{"the user takes the restore back", 4, durable | notTakingOver, func(r *draws) {

@@ -17,6 +17,8 @@ const (
 	withConsent  consent = "with consent"
 	noConsent    consent = "without consent"
 	wrongConsent consent = "with consent for another cluster"
+	// undecided names the cluster, but leaves out leasedKeys.
+	undecided consent = "with replaces alone"
 )
 
 // askRestore asks for a revision of the archive. The consent is copied from the status, which may be out of date.
@@ -28,18 +30,30 @@ func (w *world) askRestore(revision int64, how consent) {
 		To: &v1alpha1.RestoreTarget{Revision: &revision},
 	}
 	switch how {
-	case withConsent:
+	case withConsent, undecided:
 		w.endForceDeleted()
 		spec.Replaces = w.cluster().Status.ClusterID
 	case wrongConsent:
 		spec.Replaces = ptr.To("123456789abcdef")
 	case noConsent:
 	}
-	if last := w.restores.last; last != nil && !last.DropsLeasedKeys() { // every second request
+	switch last := w.restores.last; {
+	case how == undecided:
+	case last != nil && !last.DropsLeasedKeys(): // every second request
 		spec.LeasedKeys = new(v1alpha1.LeasedKeysDrop)
+	case how != noConsent:
+		spec.LeasedKeys = new(v1alpha1.LeasedKeysRestore)
 	}
 	w.restores.last = spec
 	w.editSpec(fmt.Sprintf("restore revision %d %s", revision, how), func(s *v1alpha1.EtcdClusterSpec) { s.Restore = spec })
+}
+
+// approveRestore does what the status asks of a restore into a cluster that has data.
+func (w *advised) approveRestore(text string) {
+	w.editRestore(func(r *v1alpha1.RestoreSpec) {
+		r.Replaces = new(w.named(text, "replaces to "))
+		r.LeasedKeys = new(v1alpha1.LeasedKeys(w.named(text, "leasedKeys to ")))
+	})
 }
 
 // takeRestoreBack removes spec.restore.

@@ -35,8 +35,8 @@ var (
 	ResumeArchiver    = action("Start it again: kubectl -n %s scale deployment %s --replicas=1")
 	AllowArchiverPort = action(
 		"Allow the operator to reach port %d of the archiver Pod, for example in NetworkPolicies")
-	RestoreEarlierHistory = action("To replace the current data with it, set spec.restore of EtcdCluster %s to %s. If " +
-		"you meant to start empty, %s")
+	RestoreEarlierHistory = action("To replace the current data with it, set spec.restore of EtcdCluster %s to %s. " +
+		"Drop leaves out the keys with a lease, and Restore keeps them. If you meant to start empty, %s")
 	CompareHistories = action("Compare them with kubectl quorate archive list %s -n %s. If this cluster has the data " +
 		"that counts, %s")
 	RestoreFromOwnArchive = action("Once EtcdArchive %s is Ready, set spec.restore in your manifest to " +
@@ -57,10 +57,12 @@ var (
 		`'{"spec":{"resources":{"requests":{"storage":%q}}}}'. To need less space afterward, shorten spec.retention.window`)
 	RecreateArchive = action("Create the EtcdArchive and its Secrets again, and it continues its backups. If you " +
 		"deleted it on purpose, run kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s")
-	SetRestoreReplaces = action("To replace its data and keep the volumes, set spec.restore.replaces to %s%s, or else " +
+	SetRestoreReplaces = action("To replace its data and keep the volumes, set spec.restore.replaces to %s, or else " +
 		"remove spec.restore")
 	RemoveStaleReplaces = action(`To keep its data, remove only "replaces" and any "to" from spec.restore. To replace ` +
-		"it, set replaces to %s%s")
+		"it, set replaces to %s")
+	ChooseLeasedKeys = action("Set spec.restore.leasedKeys to Drop, which restores no key with a lease. Or stop the " +
+		"clients that hold locks, and set it to Restore")
 	ChooseRestore = action(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that ` +
 		"restore, or else remove spec.restore to start empty")
 	RetryRestore = action("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod " +

@@ -37,6 +37,10 @@ func begins(b *statetest.Builder) steps.BeginRecovery {
 func TestRestore(t *testing.T) {
 	id := new(metadata.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
 	consented, fresh := asks(statetest.Formed(3), id), asks(statetest.Bootstrap(3), nil)
+	undecided := func(b *statetest.Builder) *statetest.Builder {
+		return b.With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys, c.Restore.Asked.LeasedKeys = nil, nil })
+	}
+	retargeted := undecided(asks(statetest.Bootstrap(3), new(metadata.FormatID(statetest.Bootstrap(3).Build().Latch.ClusterID))))
 	again := func(b *statetest.Builder) *statetest.Builder {
 		return b.Restoring(begins(b).Restore).Reseed(func(r *state.Reseed) { r.From, r.Finished = "a former token", true })
 	}
@@ -69,10 +73,14 @@ func TestRestore(t *testing.T) {
 		"dropping leased keys afterward does not run it again": {
 			cluster: again(asks(statetest.Formed(3), id)).With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = new(v1alpha1.LeasedKeysDrop) }),
 		},
-		"the request for consent warns of locks": {
+		"the request for consent names both fields": {
 			cluster: asks(statetest.Formed(3), new("1234567812345678")).With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = nil }),
 			blocked: []string{"RestoreRefused with action: leasedKeys"},
 		},
+		"consent without a choice about leased keys does not count": {
+			cluster: undecided(asks(statetest.Formed(3), id)), blocked: []string{"RestoreRefused with action: leasedKeys"},
+		},
+		"a new cluster needs no choice about leased keys": {cluster: retargeted, step: begins(retargeted)},
 		"a serving cluster keeps running if the archive is unknown": {
 			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused with action"},
 		},
@@ -108,9 +116,8 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 			cluster: begun().Seeded().With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = new(v1alpha1.LeasedKeysDrop) }),
 			step:    steps.DeleteVolume{Name: volume, UID: begun().Seeded().Build().Reseeds[0].Volume.UID},
 		},
-		"without a choice about leased keys it continues, with a warning": {
+		"once it has begun, it continues without a choice about leased keys": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = nil }),
-			pending: []string{"AsSpecified: leasedKeys"},
 			step:    steps.Salvage{ReseedID: restore.ID, Volume: volume},
 		},
 		"removing the consent cancels it": {

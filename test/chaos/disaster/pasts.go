@@ -88,7 +88,7 @@ func rollBack(ctx context.Context, s *site) error {
 	err := s.change(ctx, func(spec *v1alpha1.EtcdClusterSpec) {
 		spec.Restore = &v1alpha1.RestoreSpec{
 			From: v1alpha1.RestoreSource{ArchiveName: new(vault)}, To: &v1alpha1.RestoreTarget{Revision: &revision},
-			Replaces: c.Status.ClusterID,
+			Replaces: c.Status.ClusterID, LeasedKeys: new(v1alpha1.LeasedKeysRestore),
 		}
 	})
 	if err != nil {

@@ -94,7 +94,8 @@ func (s *scene) restoreFromDeadBucket(ctx context.Context) error {
 	cancel := s.edit(`{"restore": null}`)
 	s.cure(cancel)
 	s.manual = []manualAction{{regexp.MustCompile(`(?i)remove spec\.restore`), "remove spec.restore", cancel}}
-	return s.edit(fmt.Sprintf(`{"restore": {"replaces": %q, "from": {"archive": {"folder": "shop/demo", "destination":
+	return s.edit(fmt.Sprintf(`{"restore": {"replaces": %q, "leasedKeys": "Restore",
+		"from": {"archive": {"folder": "shop/demo", "destination":
 		{"s3": {"bucket": "backups", "region": "us-east-1", "endpoint": "http://s3.%s.svc:7070",
 		"credentialsSecret": {"name": "s3"}}}}}}}`, *id, s.Namespace))(ctx)
 }

@@ -85,7 +85,8 @@ func (s *scenario) awaitDeletion(ctx context.Context, pod *corev1.Pod) error {
 }
 
 func (s *scenario) restore(ctx context.Context) error {
-	return edit(fmt.Sprintf(`{"restore": {"replaces": %q, "from": {"archive": {"folder": "%s/%s", "destination": %s}}}}`,
+	return edit(fmt.Sprintf(`{"restore": {"replaces": %q, "leasedKeys": "Restore",
+		"from": {"archive": {"folder": "%s/%s", "destination": %s}}}}`,
 		s.replaces, s.Namespace, cluster.Name, destination))(s, ctx)
 }
 

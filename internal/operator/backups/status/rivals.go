@@ -78,7 +78,7 @@ func stanza(a *v1alpha1.EtcdArchive, rivals []report.Rival, id string) string {
 			to += fmt.Sprint(", revision: ", r.Restorable)
 		}
 	}
-	return fmt.Sprintf("{from: {archiveName: %s}, to: {%s}, replaces: %q}", a.Name, to, id)
+	return fmt.Sprintf("{from: {archiveName: %s}, to: {%s}, leasedKeys: Drop, replaces: %q}", a.Name, to, id)
 }
 
 // supersede is the advice to declare the rivals superseded. Earlier declarations are already recorded in the store.

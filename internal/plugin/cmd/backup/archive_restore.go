@@ -81,8 +81,8 @@ func printManifest(ctx context.Context, p *cli.Plugin, a wantedArchive, to v1alp
 func warnIfNameTaken(ctx context.Context, p *cli.Plugin, name string) {
 	live, err := p.Source.Cluster(ctx, p.Key(name))
 	if err == nil && live.Status.ClusterID != nil {
-		fmt.Fprintf(p.Out, "EtcdCluster %s exists. Choose another name, or replace its data by adding replaces: %q to "+
-			"spec.restore.\n", name, *live.Status.ClusterID)
+		fmt.Fprintf(p.Out, "EtcdCluster %s exists. Choose another name, or replace its data by adding replaces: %q and "+
+			"leasedKeys: Drop or Restore to spec.restore.\n", name, *live.Status.ClusterID)
 	}
 	if !apierrors.IsNotFound(err) {
 		return

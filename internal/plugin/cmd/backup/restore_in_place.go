@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,8 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 		}
 	}
 	return rollBack(ctx, p, o.ChangeOptions, c, &v1alpha1.RestoreSpec{
-		From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, To: target, Replaces: &id, LeasedKeys: o.leasedKeys,
+		From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, To: target, Replaces: &id,
+		LeasedKeys: cmp.Or(o.leasedKeys, new(v1alpha1.LeasedKeysRestore)), // without the flag, the preview moves no lock
 	})
 }
 
@@ -72,8 +74,8 @@ func rollbackQuestion(c *v1alpha1.EtcdCluster, target string) string {
 	if cli.IsHibernated(c) {
 		stop = "The cluster stays hibernated."
 	}
-	return fmt.Sprintf("\n%s goes back to %s, and loses every later write.\n%s Its old PVCs are kept.",
-		c.Name, target, stop)
+	return fmt.Sprintf("\n%s goes back to %s, and loses every later write.\n%s Its old PVCs are kept.\n"+
+		"etcd users that the operator does not manage return with their former passwords.", c.Name, target, stop)
 }
 
 func describeTarget(to v1alpha1.RestoreTarget) string {

@@ -26,9 +26,28 @@ func Pending(c *state.Cluster) bool {
 	}
 }
 
-// IsApproved reports whether spec.restore.replaces names this cluster.
-func IsApproved(c *state.Cluster) bool {
+// IsApproved reports whether spec.restore may replace this cluster's data.
+// Invariant: no lock returns to a former holder, and no key with a TTL is dropped, unless the user has chosen that.
+func IsApproved(c *state.Cluster) bool { return NamesCluster(c) && !NeedsLeasedKeys(c) }
+
+// NamesCluster reports whether spec.restore.replaces names this cluster.
+func NamesCluster(c *state.Cluster) bool {
 	return ptr.Deref(c.Restore.Asked.Replaces, "") == metadata.FormatID(c.Latch.ClusterID)
+}
+
+// NeedsLeasedKeys reports whether clients may hold locks, and spec.restore does not say what happens to them. That does
+// not depend on whether the cluster serves, or a refused restore would begin by itself in an outage.
+func NeedsLeasedKeys(c *state.Cluster) bool {
+	return c.Formed() && c.Object.Spec.Restore.LeasedKeys == nil
+}
+
+// Approval ends the advice "set spec.restore.replaces to".
+func Approval(c *state.Cluster) string {
+	id := metadata.FormatID(c.Latch.ClusterID)
+	if NeedsLeasedKeys(c) {
+		return id + " and leasedKeys to Drop or Restore"
+	}
+	return id
 }
 
 // StopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 	"github.com/quorate/quorate/internal/operator/plan/facts/takeovers"
 	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
@@ -175,6 +176,9 @@ func reportRefusedRestore(w *planner.Planner, s *state.SeedPod) {
 	if s.Fallback != nil && !c.Etcd.Serving && state.RestoreSelectsByRevision(c.Object.Spec.Restore) {
 		do = do.And(reasons.RestoreFallback.With(
 			jobs.RetargetCommand(c.Object, metadata.FormatID(c.Latch.ClusterID), *s.Fallback)))
+		if restores.NeedsLeasedKeys(c) {
+			do = do.And(reasons.ChooseLeasedKeys)
+		}
 	}
 	w.Report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
 		strings.TrimRight(s.Failure, ". ")).Suggest(do).Blocking(planner.Everything))

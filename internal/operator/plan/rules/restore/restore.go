@@ -24,7 +24,6 @@ import (
 func Begin(w *planner.Planner) {
 	c, want := w.Cluster, w.Cluster.Restore
 	warnOfStaleReplacesField(w)
-	warnOfRestoredLocks(w)
 	if c.Latch == nil || !c.WantsRestore() || c.ActiveReseed() != nil {
 		return
 	}
@@ -37,9 +36,7 @@ func Begin(w *planner.Planner) {
 		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem).
 			Suggest(c.RestoreAdvice))
 	case !empty && !restores.IsApproved(c):
-		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
-			"the restore cannot start because the cluster is not new"+clusterIDMismatchSuffix(c)).
-			Do(existingDataAdvice(want.Asked).With(metadata.FormatID(c.Latch.ClusterID), restoredLocksWarning(c))))
+		w.Report(missingApproval(c))
 	case want.Asked.Replaces != nil && !restores.IsApproved(c):
 		refuseStaleRestore(w)
 		w.End()
@@ -54,6 +51,17 @@ func Begin(w *planner.Planner) {
 	}
 }
 
+// missingApproval is the refusal of a restore into a cluster that has data. It blocks nothing, not even a recovery.
+func missingApproval(c *state.Cluster) reasons.Problem {
+	if restores.NamesCluster(c) {
+		return reasons.Wait(v1alpha1.ReasonRestoreRefused,
+			"the restore cannot start because it could return a lock to a former holder").Do(reasons.ChooseLeasedKeys)
+	}
+	return reasons.Wait(v1alpha1.ReasonRestoreRefused,
+		"the restore cannot start because the cluster is not new"+clusterIDMismatchSuffix(c)).
+		Do(existingDataAdvice(c.Restore.Asked).With(restores.Approval(c)))
+}
+
 // existingDataAdvice is the advice for a restore that is refused because the cluster already has data: set
 // spec.restore.replaces, or, for an automatic restore (ifEmpty: Start), remove a stale replaces and keep the rest.
 // Applying a manifest does not remove a replaces that a patch has added.
@@ -65,16 +73,6 @@ func existingDataAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
 	return reasons.SetRestoreReplaces
 }
 
-// restoredLocksWarning returns the warning that a restore into an existing cluster brings back keys with a lease, and
-// so returns clients' distributed locks to their former holders; empty if spec.restore.leasedKeys is set. The operator
-// reads no keys, so only the kubectl plugin can list the locks.
-func restoredLocksWarning(c *state.Cluster) string {
-	if spec := c.Object.Spec.Restore; spec == nil || spec.LeasedKeys != nil || !c.Formed() {
-		return ""
-	}
-	return " (without leasedKeys: Drop, locks return to old holders)"
-}
-
 // warnOfStaleReplacesField notes that spec.restore.replaces is left over from a one-time restore, and disables the
 // automatic restore (ifEmpty: Start).
 func warnOfStaleReplacesField(w *planner.Planner) {
@@ -83,16 +81,6 @@ func warnOfStaleReplacesField(w *planner.Planner) {
 		c.RestoreHasBegun() && c.ActiveReseed() == nil {
 		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			`ifEmpty: Start has no effect until you remove "replaces" and any "to" from spec.restore, which keeps the data`))
-	}
-}
-
-// warnOfRestoredLocks notes in the status that a restore into an existing cluster also brings back keys with a lease,
-// so that a client's expired lock can become valid again. The note stays until spec.restore is removed.
-func warnOfRestoredLocks(w *planner.Planner) {
-	if restoredLocksWarning(w.Cluster) != "" && w.Cluster.RestoreHasBegun() &&
-		w.Cluster.Object.Spec.Restore.Replaces != nil {
-		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "spec.restore.leasedKeys is not set").
-			Then("The restore therefore includes keys with a lease, which can return a lock to a former holder"))
 	}
 }
 
