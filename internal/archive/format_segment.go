@@ -49,8 +49,8 @@ type Hash struct {
 // Segment is a part of the log: consecutive, complete revisions.
 type Segment = logname.Segment
 
-// A segment is a frame with write times, followed by a zstd stream. The stream holds segmentMagic and then records,
-// each with a kind, a payload length and the payload. Numbers are varints, as in encoding/binary.
+// A segment is a frame with write times, one with a salt, and a zstd stream. The stream holds segmentMagic and then
+// records, each with a kind, a payload length and the payload. Numbers are varints, as in encoding/binary.
 const (
 	segmentMagic = "quorate log 1\n"
 
@@ -76,6 +76,7 @@ type SegmentWriter struct {
 	leases    map[int64]bool
 	// unsure are the revisions whose write times are inexact.
 	unsure []Stretch
+	salt   []byte // the whole frame
 }
 
 // encoders are reused, because a new one allocates megabytes.
@@ -86,7 +87,7 @@ var encoders = sync.Pool{New: func() any {
 
 // NewSegmentWriter begins a segment.
 func NewSegmentWriter() (*SegmentWriter, error) {
-	w := &SegmentWriter{leases: map[int64]bool{}, zip: encoders.Get().(*zstd.Encoder)}
+	w := &SegmentWriter{leases: map[int64]bool{}, zip: encoders.Get().(*zstd.Encoder), salt: newSaltFrame()}
 	w.zip.Reset(&w.content)
 	return w, w.write([]byte(segmentMagic))
 }
@@ -158,7 +159,7 @@ func (w *SegmentWriter) Seal() (Segment, []byte, error) {
 	if err != nil {
 		return Segment{}, nil, err
 	}
-	content = slices.Insert(w.content.Bytes(), 0, content...)
+	content = slices.Insert(w.content.Bytes(), 0, append(content, w.salt...)...)
 	w.segment.Sum = sumOf(content)
 	return w.segment, content, nil
 }

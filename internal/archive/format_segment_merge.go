@@ -97,6 +97,13 @@ func mergeGroup(ctx context.Context, storage store.Store, group []Segment) error
 		Hash:     func(h Hash) { note(w.AddHash(h)) },
 		Times:    func(unsure []Stretch) { w.unsure = append(w.unsure, unsure...) },
 	}
+	// The first salt of the group is as secret as a new one, and gives a repeated merge the same name.
+	w.salt = nil
+	v.salt = func(frame []byte) {
+		if w.salt == nil {
+			w.salt = frame
+		}
+	}
 	w.content.Grow(int(segmentBytes(group))) // avoids repeated reallocation
 	if err := readSegments(ctx, storage, group, func(int) Visitor { return v }); err != nil {
 		return err

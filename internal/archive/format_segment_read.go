@@ -24,6 +24,8 @@ type Visitor struct {
 	Hash     func(Hash)
 	Times    func([]Stretch)
 	End      func() error
+	// salt gets nil for a segment without a salt.
+	salt func(frame []byte)
 }
 
 // ReadSegment verifies a segment's checksum, and passes its records to the visitor. If the records contradict the
@@ -74,6 +76,9 @@ func decodeSegment(zip *zstd.Decoder, content []byte, s Segment, v Visitor) erro
 			return err
 		}
 		v.Times(unsure)
+	}
+	if v.salt != nil {
+		v.salt(saltFrameOf(content))
 	}
 	if err := zip.Reset(bytes.NewReader(content)); err != nil {
 		return fmt.Errorf("it is not a segment: %w", err)
