@@ -3,6 +3,7 @@ package jobs
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -86,5 +87,17 @@ func TestRestorePod_AuthenticationUnsetFlag(t *testing.T) {
 		if slices.Contains(command, "--authentication-unset") != tt.asks {
 			t.Errorf("%s: the command is %v", name, command)
 		}
+	}
+}
+
+func TestRestorePod_PathSurvivesTheKubelet(t *testing.T) {
+	r := spectest.RestoreOf(spectest.Archive())
+	r.Restore.Archive.Destination = v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "b", Prefix: new("a$$b")}}
+	r.Restore.Asked.From = v1alpha1.RestoreSource{Snapshot: &v1alpha1.SnapshotLocation{Path: "$$-$(HOME).db"}}
+	pod := SeedPod(spectest.Observed(spectest.Cluster()), r)
+	path, _ := flagOf(&pod.Spec, "--snapshot")
+	destination, _ := flagOf(&pod.Spec, "--destination")
+	if path != "$$$$-$$(HOME).db" || !strings.Contains(destination, `"a$$b"`) {
+		t.Errorf("the path is %s in %s, want only the path escaped", path, destination)
 	}
 }
