@@ -18,10 +18,13 @@ func archiveCacheOptions() cache.Options {
 	}}
 }
 
-// stripSecretOrPVC keeps the name and version, and the access modes of a PVC. Annotations can hold a Secret's data.
+// stripSecretOrPVC keeps the name, the version and the time of deletion, and the access modes of a PVC. Annotations can
+// hold a Secret's data.
 func stripSecretOrPVC(obj any) (any, error) {
 	name := func(m metav1.ObjectMeta) metav1.ObjectMeta {
-		return metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name, ResourceVersion: m.ResourceVersion}
+		return metav1.ObjectMeta{
+			Namespace: m.Namespace, Name: m.Name, ResourceVersion: m.ResourceVersion, DeletionTimestamp: m.DeletionTimestamp,
+		}
 	}
 	switch o := obj.(type) {
 	case *metav1.PartialObjectMetadata:

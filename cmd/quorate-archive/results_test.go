@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
@@ -77,5 +78,28 @@ func TestResults_SnapshotKeepsItsJSON(t *testing.T) {
 	made, _, _ := backups.Outcome(exited(1, message))
 	if again, err := json.Marshal(made); err != nil || string(again) != message {
 		t.Errorf("it is written as %s (%v)", again, err)
+	}
+}
+
+func TestResults_RestoreTestReportsLostBackups(t *testing.T) {
+	t.Parallel()
+	storage, err := store.NewDirectory(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	k := keeper{kept: archive.KeptBackups{IDs: []string{"a", "b"}}}
+	checked, err := k.keepAndCheck(t.Context(), storage)
+	// Never change this text: operators of other releases read it.
+	const message = `{"namedBackups":{"missing":3,"locked":0}}`
+	if encoded, _ := json.Marshal(checked); string(encoded) != message {
+		t.Errorf("an empty folder gives %s (%v)", encoded, err)
+	}
+	pod := exited(1, message+"\n"+failureOf(archive.ErrNoKey).LogLine())
+	var read report.Checked
+	if err := podresult.Read(pod).Decode(&read); err != nil || read.NamedBackups.Missing.Int64() != 3 {
+		t.Errorf("after a failed test, the operator reads %+v (%v)", read, err)
+	}
+	if got := backups.LastFailure(pod); got.Message != archive.ErrNoKey.Error() {
+		t.Errorf("the operator reads the failure %+v", got)
 	}
 }

@@ -100,6 +100,29 @@ func (idx LineageIndex) findCopy(name string) int {
 	return slices.IndexFunc(idx.Fulls, func(f Full) bool { return f.Name() == name })
 }
 
+func (idx LineageIndex) pathToNamed(n NamedBackup) (Path, error) {
+	if i := idx.findCopy(n.Full); i >= 0 {
+		return Path{Full: idx.Fulls[i], Revision: n.Revision}, nil
+	}
+	return idx.PathTo(n.Revision) // the copy is gone, but the log may lead there
+}
+
+// namesakes returns the states that a name can mean, oldest first: the newest backup of each EtcdArchive. A pipeline
+// may reuse a name, but an EtcdArchive that is created again brings its EtcdBackups along, which then store later data.
+func (idx LineageIndex) namesakes(name string) (found []NamedBackup) {
+	owners, revisions := map[string]bool{}, map[int64]bool{}
+	for _, n := range slices.Backward(idx.Backups) {
+		if n.Name != name || owners[n.Owner] {
+			continue
+		}
+		if !revisions[n.Revision] {
+			found = slices.Insert(found, 0, n)
+		}
+		owners[n.Owner], revisions[n.Revision] = true, true
+	}
+	return found
+}
+
 // pathToBackup returns the path to the newest backup with this name, and the backup's time.
 func (idx LineageIndex) pathToBackup(name string) (Path, time.Time, error) {
 	for _, d := range idx.Unreadable {
@@ -114,10 +137,7 @@ func (idx LineageIndex) pathToBackup(name string) (Path, time.Time, error) {
 			names = append(names, n.Name)
 			continue
 		}
-		if i := idx.findCopy(n.Full); i >= 0 {
-			return Path{Full: idx.Fulls[i], Revision: n.Revision}, n.Time, nil
-		}
-		path, err := idx.PathTo(n.Revision) // the copy is gone, but the log may lead there
+		path, err := idx.pathToNamed(n)
 		return path, n.Time, err
 	}
 	if len(names) == 0 {

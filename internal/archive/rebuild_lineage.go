@@ -80,7 +80,7 @@ func chooseLineage(all []indexedLineage, t Target) (indexedLineage, error) {
 	default:
 		could = findCandidates(all)
 	}
-	if len(could) > 1 {
+	if len(could) > 1 || len(could[0].namesakes(t.Name)) > 1 {
 		return indexedLineage{}, t.refuseAmbiguous(could, all)
 	}
 	return could[0], nil

@@ -63,8 +63,8 @@ func (t Target) refuseAmbiguous(could, all []indexedLineage) error {
 	return Refuse(fmt.Errorf("several lineages match, so choose one %s: %s", how, describeLineages(could, all)))
 }
 
-// AmbiguousName is the error for a backup name that several lineages have. The newest need not be the wanted one: after
-// a disaster, Git creates the EtcdBackup again, which may then back up an empty cluster.
+// AmbiguousName is the error for a backup name that several lineages or EtcdArchives have used. The newest need not be
+// the wanted one: after a disaster, Git creates the EtcdBackup again, which may then back up an empty cluster.
 type AmbiguousName struct {
 	Namesakes []contents.Namesake
 	target    Target
@@ -73,27 +73,41 @@ type AmbiguousName struct {
 func (a *AmbiguousName) Error() string {
 	var choices []string
 	for _, n := range a.Namesakes {
-		how := fmt.Sprintf("restore with --backup=%s --lineage=%s", a.target.Name, n.Lineage)
-		if a.target.Cluster != 0 {
-			how = "set spec.restore.to.lineage to " + n.Lineage
-		}
-		choices = append(choices, fmt.Sprintf("for %s, %s", n.Description, how))
+		choices = append(choices, fmt.Sprintf("for %s, %s", n.Description, a.howToChoose(n)))
 	}
-	return fmt.Sprintf("several lineages have a backup named %s: %s", a.target.Name, joinAbridged(choices, "; "))
+	return fmt.Sprintf("several backups are named %s: %s", a.target.Name, joinAbridged(choices, "; "))
+}
+
+func (a *AmbiguousName) howToChoose(n contents.Namesake) string {
+	switch inManifest := a.target.Cluster != 0; {
+	case inManifest && n.Revision > 0:
+		return fmt.Sprintf("set spec.restore.to to {revision: %d, lineage: %s}", n.Revision, n.Lineage)
+	case inManifest:
+		return "set spec.restore.to.lineage to " + n.Lineage
+	case n.Revision > 0:
+		return fmt.Sprintf("restore with --revision=%d --lineage=%s", n.Revision, n.Lineage)
+	default:
+		return fmt.Sprintf("restore with --backup=%s --lineage=%s", a.target.Name, n.Lineage)
+	}
 }
 
 func (t Target) refuseAmbiguousName(could, all []indexedLineage) error {
 	refused := &AmbiguousName{target: t}
 	for _, l := range could {
-		backup := "the one whose date is unreadable"
-		for _, n := range l.Backups { // a restore takes the last
-			if n.Name == t.Name {
-				backup = fmt.Sprintf("the one of %s at revision %d", timeText(n.Time), n.Revision)
-			}
+		backups, origin := l.namesakes(t.Name), " (lineage: "+l.describeOrigin(all)+")"
+		if len(backups) == 0 {
+			refused.Namesakes = append(refused.Namesakes,
+				contents.Namesake{Lineage: l.ID, Description: "the one whose date is unreadable" + origin})
 		}
-		refused.Namesakes = append(refused.Namesakes, contents.Namesake{
-			Lineage: l.ID, Description: fmt.Sprintf("%s (lineage: %s)", backup, l.describeOrigin(all)),
-		})
+		for _, n := range backups {
+			choice := contents.Namesake{
+				Lineage: l.ID, Description: fmt.Sprintf("the one of %s at revision %d%s", timeText(n.Time), n.Revision, origin),
+			}
+			if len(backups) > 1 {
+				choice.Revision = n.Revision
+			}
+			refused.Namesakes = append(refused.Namesakes, choice)
+		}
 	}
 	return Refuse(refused)
 }

@@ -61,6 +61,9 @@ func (w *world) finish(pod *corev1.Pod) string {
 		s := w.storageOf(pod)
 		s.proofs = append(s.proofs, w.now)
 		w.release(s, arguments)
+		checked, err := json.Marshal(w.check(s, arguments))
+		w.must(err)
+		return string(checked)
 	}
 	return ""
 }
@@ -72,11 +75,12 @@ func (w *world) takeSnapshot(s *storage, arguments map[string]string) report.Mad
 		Lineage: l.id, Revision: 7, Time: w.now, From: l.began, Etcd: "3.6.16", KeyIDs: keys, Locked: s.locked(keys),
 	}
 	if id := arguments["--id"]; id != "" {
-		s.named[id] = namedBackup{owner: arguments["--owner"], at: w.now}
+		s.named[id] = namedBackup{owner: arguments["--owner"], at: w.now, keys: keys}
 		return made
 	}
 	made.Rivalry = &report.Rivalry{Cluster: l.cluster, Rivals: s.rivalsOf(l, arguments["--supersedes"])}
 	w.release(s, arguments)
+	made.Checked = w.check(s, arguments)
 	return made
 }
 

@@ -63,9 +63,10 @@ func (q *sequence) editImmutable(spec *v1alpha1.EtcdArchiveSpec) {
 	switch q.random.IntN(5) {
 	case 0:
 		q.note("with another PVC")
-		spec.Destination = v1alpha1.ArchiveDestination{
-			Volume: &v1alpha1.VolumeDestination{ClaimName: fmt.Sprintf("spare-%d-pvc", len(q.played))},
-		}
+		spare := pvc("standard")
+		spare.Name = fmt.Sprintf("spare-%d-pvc", len(q.played))
+		q.create(spare)
+		spec.Destination = v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: spare.Name}}
 	case 1:
 		q.note("with another bucket")
 		spec.Destination = q.bucket(fmt.Sprintf("spare-%d-bucket", len(q.played)))

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math/big"
 	"slices"
 	"strings"
 	"time"
@@ -53,6 +54,7 @@ type encryptedCopy struct {
 type namedBackup struct {
 	owner string
 	at    time.Time
+	keys  []string
 }
 
 func (w *world) storageAt(p place) *storage {
@@ -138,4 +140,21 @@ func (w *world) release(s *storage, arguments map[string]string) {
 		unlisted := b.owner == arguments["--owner"] && !strings.Contains(arguments["--kept"], id)
 		return unlisted && b.at.Before(listed) && w.now.Sub(b.at) >= 24*time.Hour
 	})
+}
+
+// check is archive.CheckNamedBackups.
+func (w *world) check(s *storage, arguments map[string]string) report.Checked {
+	if arguments["--kept"] == "" {
+		return report.Checked{}
+	}
+	found, keys := &report.NamedBackups{Missing: new(big.Int), Locked: new(big.Int)}, w.keyIDs(arguments["--identity"] != "")
+	for i, id := range strings.Split(arguments["--kept"], ",") {
+		switch b, stored := s.named[id]; {
+		case !stored:
+			found.Missing.SetBit(found.Missing, i, 1)
+		case len(b.keys) > 0 && !sets.New(b.keys...).HasAny(keys...):
+			found.Locked.SetBit(found.Locked, i, 1)
+		}
+	}
+	return report.Checked{NamedBackups: found}
 }

@@ -88,13 +88,15 @@ type Check struct {
 	Revision int64  `json:"revision,omitempty"`
 	// Refusal says why the restore would be refused, and names the nearest states.
 	Refusal string `json:"refusal,omitempty"`
-	// Namesakes are set with the Refusal if several lineages have a backup of the requested name.
+	// Namesakes are set with the Refusal if several backups have the requested name.
 	Namesakes []Namesake `json:"namesakes,omitempty"`
 }
 
 // Namesake is one of several backups with the same name.
 type Namesake struct {
 	Lineage string `json:"lineage"`
+	// Revision selects the backup if its lineage has several of that name; otherwise it is 0.
+	Revision int64 `json:"revision,omitempty"`
 	// Description has the backup's date and revision, and says how its lineage began.
 	Description string `json:"description"`
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -41,9 +42,10 @@ func Read(pod *corev1.Pod) *Result {
 	return own
 }
 
-// Decode decodes the report that the program has passed to Write.
+// Decode decodes the report that the program has passed to Write or WriteWithFailure.
 func (r *Result) Decode(report any) error {
-	if err := json.Unmarshal([]byte(r.Message), report); err != nil {
+	encoded, _, _ := strings.Cut(r.Message, "\n"+LogPrefix)
+	if err := json.Unmarshal([]byte(encoded), report); err != nil {
 		return fmt.Errorf("its termination message cannot be parsed: %w", err)
 	}
 	return nil

@@ -18,7 +18,12 @@ const ExitRefused = 3
 const terminationLog = "/dev/termination-log"
 
 // Write writes the report to the log and to the container's termination message, as JSON.
-func Write(report any) error {
+func Write(report any) error { return write(report, "") }
+
+// WriteWithFailure is Write for a run that has failed. The failure follows the report, where ParseFailure finds it.
+func WriteWithFailure(report any, f Failure) error { return write(report, "\n"+f.LogLine()) }
+
+func write(report any, suffix string) error {
 	content, err := json.Marshal(report)
 	if err != nil {
 		return fmt.Errorf("encode the report: %w", err)
@@ -27,7 +32,7 @@ func Write(report any) error {
 	if _, err := os.Stat(terminationLog); errors.Is(err, fs.ErrNotExist) {
 		return nil // it is being run by hand
 	}
-	if err := os.WriteFile(terminationLog, content, 0o600); err != nil {
+	if err := os.WriteFile(terminationLog, append(content, suffix...), 0o600); err != nil {
 		return fmt.Errorf("write the termination message: %w", err)
 	}
 	return nil

@@ -15,6 +15,7 @@ var (
 
 	AddFormerKey = action("Put the former key back into the entry identity of Secret %s, on its own line, and keep any " +
 		"new key")
+	GiveUpBackup            = action("If the key is lost or revoked, delete this EtcdBackup")
 	EncryptAgain            = action("Create the EtcdArchive again with its former spec.encryption")
 	RecreateBackupSecret    = action("Create Secret %s again with its former content")
 	CorrectWorkloadIdentity = action("Correct the cloud identity of ServiceAccount %s and its permissions, and allow " +

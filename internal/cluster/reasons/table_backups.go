@@ -68,6 +68,16 @@ var (
 		Reason: v1alpha1.ReasonNothingStored, Runbook: "archive-late",
 		Action: action("Fix the cause, then delete this EtcdBackup and create it again"),
 	})
+	// BackupLost means that the copy of an EtcdBackup is no longer in the storage.
+	BackupLost = row(Cause{
+		Reason: "BackupLost", Runbook: "archive-late",
+		Action: action("Put its objects back into the storage, or else delete this EtcdBackup"),
+	})
+	BackupVolumeDeleted = row(Cause{
+		Reason: "BackupVolumeDeleted", Runbook: "archive-late",
+		Action: action("If its PersistentVolume still exists, set that volume's reclaim policy to Retain now, which keeps " +
+			"the backups. Then create the PVC again"),
+	})
 )
 
 // Reasons why a restore of the newest state would not choose the archived cluster's history. They leave Ready alone,

@@ -57,10 +57,11 @@ type Result struct {
 	Failed *Failure
 }
 
-// IsSettled reports whether the EtcdBackup's status is final.
+// IsSettled reports whether the EtcdBackup makes no other attempt.
+// Invariant: one that is lost takes no other copy, which would have later data under the same name.
 func IsSettled(b *v1alpha1.EtcdBackup) bool {
 	ready := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionReady)
-	return ready != nil && (ready.Status == metav1.ConditionTrue || ready.Reason == v1alpha1.ReasonNothingStored)
+	return WasStored(b) || (ready != nil && ready.Reason == v1alpha1.ReasonNothingStored)
 }
 
 // Assess derives the result from the Pods.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -31,11 +32,17 @@ func KeptBy(cronJob *batchv1.CronJob) *KeptBackups {
 		return nil
 	}
 	pod := &cronJob.Spec.JobTemplate.Spec.Template.Spec
-	uids, listed := flagOf(pod, "--kept")
+	_, listed := flagOf(pod, "--kept")
 	text, _ := flagOf(pod, "--kept-at")
 	at, err := time.Parse(time.RFC3339, text)
 	if !listed || err != nil {
 		return nil
 	}
-	return &KeptBackups{UIDs: strings.FieldsFunc(uids, func(r rune) bool { return r == ',' }), At: at}
+	return &KeptBackups{UIDs: KeptUIDs(pod), At: at}
+}
+
+// KeptUIDs returns the list in the arguments of a restore test or a scheduled snapshot.
+func KeptUIDs(pod *corev1.PodSpec) []string {
+	uids, _ := flagOf(pod, "--kept")
+	return strings.FieldsFunc(uids, func(r rune) bool { return r == ',' })
 }

@@ -36,6 +36,11 @@ func (o Observer) Backup(ctx context.Context, b *v1alpha1.EtcdBackup, now time.T
 	return seen, nil
 }
 
+// ArchiveOf returns the archive of an EtcdBackup; nil if it does not exist.
+func (o Observer) ArchiveOf(ctx context.Context, b *v1alpha1.EtcdBackup) (*v1alpha1.EtcdArchive, error) {
+	return find[v1alpha1.EtcdArchive](ctx, o.Client, b.Namespace, b.Spec.ArchiveName)
+}
+
 // BackupJobs returns those of an EtcdBackup's Jobs that exist, without their Pods.
 func (o Observer) BackupJobs(ctx context.Context, b *v1alpha1.EtcdBackup) ([]backups.Job, error) {
 	var found []backups.Job
@@ -98,7 +103,7 @@ func (o Observer) findJob(ctx context.Context, namespace, name string) (*batchv1
 
 // readSource reads the archive with its cluster, its settings and its volume.
 func (o Observer) readSource(ctx context.Context, seen *backups.Backup) error {
-	a, err := find[v1alpha1.EtcdArchive](ctx, o.Client, seen.Object.Namespace, seen.Object.Spec.ArchiveName)
+	a, err := o.ArchiveOf(ctx, seen.Object)
 	if a == nil {
 		return err
 	}

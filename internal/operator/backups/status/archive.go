@@ -45,6 +45,10 @@ func OfArchive(seen *backups.Archive, d plan.Archive, refusals backups.Refusals)
 	}
 	v.setHistory(&s, archiving)
 	ready := v.ready(archiving, proven, &s)
+	if v.Volume.Deleted && s.Lineage != nil { // a new archive may just be waiting for its PVC
+		ready, proven = v.loseVolume(&s)
+	}
+	s.BackupCheck = v.BackupCheck()
 	s.Waits = reasons.Waits(v.Now, v.problems(ready, archiving, proven, s.Gaps), s.Waits)
 	ready.Message = reasons.Join(append([]string{ready.Message}, v.findings()...)...)
 	if v.Moved() { // only now, because an edit alone must not end a failure while the cluster is hibernated

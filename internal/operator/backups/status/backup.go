@@ -3,11 +3,13 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -23,28 +25,56 @@ type backupView struct {
 // OfBackup builds the status.
 func OfBackup(seen *backups.Backup, refusals backups.Refusals) v1alpha1.EtcdBackupStatus {
 	v, b := backupView{seen, refusals}, seen.Object
-	s := *b.Status.DeepCopy()
-	s.ObservedGeneration = new(b.Generation)
-	problem := v.problem()
-	ready := metav1.Condition{
-		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: problem.Reason, Message: problem.Message,
-	}
+	ready := no(v.problem())
 	if v.Made != nil {
-		ready.Status = metav1.ConditionTrue
-	} else if v.GaveUp() {
-		ready.Message = problem.Text()
+		ready.status = metav1.ConditionTrue
 	}
-	s.Waits = reasons.Waits(v.Now, reasons.Problems{problem}, s.Waits)
-	for _, c := range []metav1.Condition{reasons.ActionRequired(s.Waits), ready} {
-		c.ObservedGeneration = b.Generation
-		meta.SetStatusCondition(&s.Conditions, c)
-	}
+	s := withVerdict(b, ready, v.Now)
 	if v.Archive != nil {
 		commandTarget(v.Archive).CompleteStatus(s.Conditions, s.Waits)
 	}
 	if m := v.Made; m != nil {
 		s.Time, s.Revision, s.Lineage = new(metav1.NewTime(m.Time.Truncate(time.Second))), &m.Revision, &m.Lineage
 		s.Size = resource.NewQuantity(m.Size, resource.BinarySI)
+	}
+	return s
+}
+
+// OfStoredBackup builds the status of a stored backup, from the last check of its archive. The archive may
+// be nil. It returns nil if the status stays as it is.
+func OfStoredBackup(b *v1alpha1.EtcdBackup, a *v1alpha1.EtcdArchive, now time.Time) *v1alpha1.EtcdBackupStatus {
+	if !backups.WasStored(b) || a == nil || a.Status.BackupCheck == nil {
+		return nil
+	}
+	check, where := a.Status.BackupCheck, ptr.Deref(a.Status.Location, "the archive")
+	lost := fmt.Sprintf("revision %d cannot be restored: at %s, it was ", *b.Status.Revision, timeText(check.Time.Time))
+	var ready verdict
+	switch {
+	case slices.Contains(check.Missing, string(b.UID)):
+		ready = no(withRetry(a, reasons.BackupLost.With(lost+"missing or damaged in "+where)))
+	case slices.Contains(check.Locked, string(b.UID)):
+		ready = no(withRetry(a, reasons.KeyMissing.With(lost+"encrypted with a key that is missing").
+			Do(backups.AddKey(a).And(reasons.GiveUpBackup))))
+	case meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionReady):
+		return nil
+	default:
+		ready = yes(v1alpha1.ReasonStored, fmt.Sprintf("revision %d was found again in %s", *b.Status.Revision, where))
+	}
+	return new(withVerdict(b, ready, now))
+}
+
+// withVerdict returns the status with the conditions and waits for that verdict on Ready.
+func withVerdict(b *v1alpha1.EtcdBackup, v verdict, now time.Time) v1alpha1.EtcdBackupStatus {
+	s := *b.Status.DeepCopy()
+	s.ObservedGeneration = new(b.Generation)
+	s.Waits = reasons.Waits(now, reasons.Problems{v.Problem}, s.Waits)
+	ready := metav1.Condition{Type: v1alpha1.ConditionReady, Status: v.status, Reason: v.Reason, Message: v.Message}
+	if v.Reason == v1alpha1.ReasonNothingStored {
+		ready.Message = v.Text()
+	}
+	for _, c := range []metav1.Condition{reasons.ActionRequired(s.Waits), ready} {
+		c.ObservedGeneration, c.LastTransitionTime = b.Generation, metav1.NewTime(now) // backups.StoredSince reads it
+		meta.SetStatusCondition(&s.Conditions, c)
 	}
 	return s
 }

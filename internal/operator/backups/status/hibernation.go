@@ -96,7 +96,8 @@ func (v archiveView) hibernatedSnapshots() verdict {
 }
 
 func snapshotKept(at time.Time) verdict {
-	return yes(v1alpha1.ReasonArchived, afterSnapshot(at)+". The next backup is taken after it wakes up")
+	return yes(v1alpha1.ReasonArchived, afterSnapshot(at)+". The storage was last checked then. The next backup is "+
+		"taken after it wakes up")
 }
 
 func afterSnapshot(at time.Time) string {

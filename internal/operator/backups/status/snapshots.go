@@ -54,14 +54,14 @@ func (v archiveView) isOverdue() bool {
 func (v archiveView) onTime() verdict {
 	switch r, waiting := v.Report, cmp.Or(v.waiting(), v.refused()); {
 	case v.Failed != nil:
-		return no(v.withRetry(v.notStoring(*v.Failed, "the last snapshot failed: ").Problem))
+		return no(withRetry(v.Object, v.notStoring(*v.Failed, "the last snapshot failed: ").Problem))
 	case r == nil && waiting != nil:
 		return no(backups.Leading(v1alpha1.ReasonNotStored, "the first snapshot cannot be taken: ", *waiting))
 	case r == nil:
 		return starting("the first snapshot is being taken")
 	default:
-		fine := yes(v1alpha1.ReasonArchived, fmt.Sprintf("the newest snapshot is from %s, and the next one is due at "+
-			"%s. Only snapshots can be restored, not the times between them", timeText(r.Until),
+		fine := yes(v1alpha1.ReasonArchived, fmt.Sprintf("the storage was last checked at %s, by the newest snapshot, and "+
+			"the next one is due at %s. Only snapshots can be restored, not the times between them", timeText(r.Until),
 			timeText(v.Schedule.Due)))
 		if v.waiting() != nil {
 			fine.Problem = backups.Leading(fine.Reason, fine.Message+". Its Pod is pending: ", *v.waiting())
@@ -79,9 +79,10 @@ func (v archiveView) overdue() verdict {
 	case v.waiting() != nil:
 		return no(backups.Leading(reason, missing+". Its Pod is pending: ", *v.waiting()))
 	case v.Failed != nil:
-		return no(v.withRetry(v.Destination().Explain(reason, missing+". The last attempt failed: ", *v.Failed).Within(0)))
+		failed := v.Destination().Explain(reason, missing+". The last attempt failed: ", *v.Failed)
+		return no(withRetry(v.Object, failed.Within(0)))
 	default:
-		return no(v.withRetry(reasons.Of(reason).With(missing).Do(reasons.CheckCronJob)))
+		return no(withRetry(v.Object, reasons.Of(reason).With(missing).Do(reasons.CheckCronJob)))
 	}
 }
 
@@ -92,5 +93,5 @@ func (v archiveView) provenSnapshot() verdict {
 	}
 	const clause = "the newest snapshot passed its restore test, but no backups expire, because maintenance of the " +
 		"archive failed: "
-	return no(v.withRetry(v.Destination().Explain(v1alpha1.ReasonRehearsalFailed, clause, *v.FailedUpkeep)))
+	return no(withRetry(v.Object, v.Destination().Explain(v1alpha1.ReasonRehearsalFailed, clause, *v.FailedUpkeep)))
 }
