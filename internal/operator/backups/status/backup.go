@@ -29,10 +29,7 @@ func OfBackup(seen *backups.Backup, refusals backups.Refusals) v1alpha1.EtcdBack
 	if v.Made != nil {
 		ready.status = metav1.ConditionTrue
 	}
-	s := withVerdict(b, ready, v.Now)
-	if v.Archive != nil {
-		commandTarget(v.Archive).CompleteStatus(s.Conditions, s.Waits)
-	}
+	s := withVerdict(b, v.Archive, ready, v.Now)
 	if m := v.Made; m != nil {
 		s.Time, s.Revision, s.Lineage = new(metav1.NewTime(m.Time.Truncate(time.Second))), &m.Revision, &m.Lineage
 		s.Size = resource.NewQuantity(m.Size, resource.BinarySI)
@@ -60,11 +57,11 @@ func OfStoredBackup(b *v1alpha1.EtcdBackup, a *v1alpha1.EtcdArchive, now time.Ti
 	default:
 		ready = yes(v1alpha1.ReasonStored, fmt.Sprintf("revision %d was found again in %s", *b.Status.Revision, where))
 	}
-	return new(withVerdict(b, ready, now))
+	return new(withVerdict(b, a, ready, now))
 }
 
-// withVerdict returns the status with the conditions and waits for that verdict on Ready.
-func withVerdict(b *v1alpha1.EtcdBackup, v verdict, now time.Time) v1alpha1.EtcdBackupStatus {
+// withVerdict returns the status with the conditions and waits for that verdict on Ready. The archive may be nil.
+func withVerdict(b *v1alpha1.EtcdBackup, a *v1alpha1.EtcdArchive, v verdict, now time.Time) v1alpha1.EtcdBackupStatus {
 	s := *b.Status.DeepCopy()
 	s.ObservedGeneration = new(b.Generation)
 	s.Waits = reasons.Waits(now, reasons.Problems{v.Problem}, s.Waits)
@@ -75,6 +72,9 @@ func withVerdict(b *v1alpha1.EtcdBackup, v verdict, now time.Time) v1alpha1.Etcd
 	for _, c := range []metav1.Condition{reasons.ActionRequired(s.Waits), ready} {
 		c.ObservedGeneration, c.LastTransitionTime = b.Generation, metav1.NewTime(now) // backups.StoredSince reads it
 		meta.SetStatusCondition(&s.Conditions, c)
+	}
+	if a != nil {
+		commandTarget(a).CompleteStatus(s.Conditions, s.Waits)
 	}
 	return s
 }
