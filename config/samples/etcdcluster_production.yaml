@@ -82,6 +82,8 @@ kind: EtcdArchive
 metadata:
   name: production
   namespace: shop
+  annotations: # backups continue if the Argo CD Application is deleted
+    argocd.argoproj.io/sync-options: Delete=false
 spec:
   clusterName: production
   destination:

@@ -30,22 +30,38 @@ archives:
 
 func TestClusterChart_ProtectedClusterOutlivesItsRelease(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("QUORATE_HELM") == "" {
-		t.Fatal("QUORATE_HELM must be the path of Helm: run this test with make e2e-full")
+	protectedClusterOutlivesItsRelease(t, helmRelease{
+		variable: "QUORATE_HELM", atomic: "--rollback-on-failure", failsRename: true,
+	})
+}
+
+// helmRelease is how a major version of Helm differs.
+type helmRelease struct {
+	// variable has the path of the program. atomic and takeOwnership are flags.
+	variable, atomic, takeOwnership string
+	// failsRename means that an upgrade fails if it cannot delete an object.
+	failsRename bool
+}
+
+// protectedClusterOutlivesItsRelease pins what Helm does with the policy Keep, which it does not document.
+func protectedClusterOutlivesItsRelease(t *testing.T, h helmRelease) {
+	if os.Getenv(h.variable) == "" {
+		t.Fatal(h.variable + " must be the path of Helm: run this test with make e2e-full or make e2e-sources")
 	}
 	w := newWorld(t)
 	w.archiveVolume()
 	values := filepath.Join(t.TempDir(), "values.yaml")
 	w.must(os.WriteFile(values, []byte(protectedValues), 0o600))
-	helm, sh := `"$QUORATE_HELM" -n `+w.namespace, shell{w, w.Kubeconfig()}
-	install := fmt.Sprintf("%s upgrade --install shop %q -f %q", helm, filepath.Join(w.Root, "charts/etcd-cluster"), values)
+	helm, sh := `"$`+h.variable+`" -n `+w.namespace, shell{w, w.Kubeconfig()}
+	install := fmt.Sprintf("%s upgrade --install shop %q -f %q %s", helm, filepath.Join(w.Root, "charts/etcd-cluster"), values,
+		h.takeOwnership)
 	c := &cluster{world: w, key: types.NamespacedName{Namespace: w.namespace, Name: "demo"}}
 	c.members = w.Members(c.key)
 	t.Cleanup(c.members.Close)
 
 	const withUser = " --set users.app.spec.allRights=true"
-	sh.run("! "+install+withUser+" --rollback-on-failure --timeout=10s", "has been uninstalled")
-	w.chartObjectsAre("demo")
+	sh.run("! "+install+withUser+" --timeout=10s "+h.atomic, "has been uninstalled")
+	w.chartObjectsAre("demo demo-a")
 	identity, err := age.GenerateX25519Identity()
 	w.must(err)
 	w.secret("comes-late", map[string]string{"identity": identity.String()})
@@ -58,14 +74,30 @@ func TestClusterChart_ProtectedClusterOutlivesItsRelease(t *testing.T) {
 	sh.run(install)
 	w.chartObjectsAre("demo demo-a")
 
-	sh.run(helm+" uninstall shop", "kept due to the resource policy")
+	sh.run(install + " --set archives.a.enabled=false")
 	w.chartObjectsAre("demo")
+
+	sh.run(install + withUser)
+	sh.run(helm+" uninstall shop", "kept due to the resource policy")
+	w.chartObjectsAre("demo demo-a")
+	w.archiveIs("demo-a", v1alpha1.ConditionReady)
 	sh.run(install)
 	c.holds(written)
 
 	sh.run(install + " --set cluster.spec.deletionProtection=false")
 	sh.run(helm + " uninstall shop")
 	w.chartObjectsAre("")
+
+	sh.run(install)
+	if rename := install + " --set fullnameOverride=renamed"; h.failsRename {
+		sh.run("! "+rename, "deletionProtection")
+	} else {
+		sh.run(rename)
+	}
+	w.chartObjectsAre("demo renamed renamed-a") // as the manual warns
+	for _, name := range []string{"demo", "renamed"} {
+		w.kubectl("patch", "etcdclusters.quorate.dev", name, "--type=merge", "-p", "spec: {deletionProtection: false}")
+	}
 }
 
 // chartObjectsAre waits until the namespace has exactly these clusters, archives and users, in that order.

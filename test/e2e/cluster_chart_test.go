@@ -69,3 +69,10 @@ grep -q "would start empty" output && kubectl -n "$ns" get statefulset shop-etcd
 		})
 	}
 }
+
+func TestSources_ProtectedClusterOutlivesItsHelm3Release(t *testing.T) {
+	t.Parallel()
+	protectedClusterOutlivesItsRelease(t, helmRelease{
+		variable: "QUORATE_HELM3", atomic: "--atomic", takeOwnership: "--take-ownership",
+	})
+}

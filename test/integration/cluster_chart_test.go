@@ -2,8 +2,10 @@ package integration
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -107,27 +109,31 @@ func TestClusterChart_PassesSpecsThrough(t *testing.T) {
 	}
 }
 
-func TestClusterChart_KeepsOnlyAProtectedCluster(t *testing.T) {
+func TestClusterChart_KeepsOnlyAProtectedClusterAndItsArchives(t *testing.T) {
 	const others = `
 global: {protect: true}
 archives: {a: {spec: {destination: {volume: {claimName: a}}}}}
 users: {app: {spec: {allRights: true}}}
 cluster: `
+	const archive, argo = " EtcdArchive=Keep+Delete=false", "\ncommonAnnotations: {argocd.argoproj.io/sync-options: %s}"
 	for cluster, want := range map[string]string{
-		`{spec: {deletionProtection: true}}`:                                               "EtcdCluster=keep",
-		`{spec: {deletionProtection: "{{ .Values.global.protect }}"}}`:                     "EtcdCluster=keep",
-		`{spec: {deletionProtection: true}, annotations: {helm.sh/resource-policy: mine}}`: "EtcdCluster=mine",
+		`{spec: {deletionProtection: true}}`:                                               "EtcdCluster=Keep+" + archive,
+		`{spec: {deletionProtection: "{{ .Values.global.protect }}"}}`:                     "EtcdCluster=Keep+" + archive,
+		`{spec: {deletionProtection: true}, annotations: {helm.sh/resource-policy: mine}}`: "EtcdCluster=mine+" + archive,
+		`{spec: {deletionProtection: true}}` + fmt.Sprintf(argo, "Prune=false"):            "EtcdCluster=Keep+Prune=false EtcdArchive=Keep+Prune=false,Delete=false",
+		`{spec: {deletionProtection: true}}` + fmt.Sprintf(argo, "Delete=confirm"):         "EtcdCluster=Keep+Delete=confirm EtcdArchive=Keep+Delete=confirm",
 		`{spec: {deletionProtection: "false"}}`:                                            "",
 		`{spec: {replicas: 3}}`:                                                            "",
 	} {
 		text := render(t, clusterChart, "shop", "--values="+writeFile(t, filepath.Join(t.TempDir(), "values.yaml"), others+cluster))
-		got := ""
+		var kept []string
 		for _, object := range objectsIn(t, clusterChart, text) {
-			if policy, found := object.GetAnnotations()["helm.sh/resource-policy"]; found {
-				got += object.GetKind() + "=" + policy
+			if a := object.GetAnnotations(); a["helm.sh/resource-policy"] != "" {
+				kept = append(kept, object.GetKind()+"="+a["helm.sh/resource-policy"]+"+"+a["argocd.argoproj.io/sync-options"])
 			}
 		}
-		if got != want {
+		slices.SortFunc(kept, func(a, b string) int { return strings.Compare(b, a) })
+		if got := strings.Join(kept, " "); got != want {
 			t.Errorf("%s: the resource policies are %q, want %q", cluster, got, want)
 		}
 	}

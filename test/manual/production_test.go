@@ -117,6 +117,7 @@ var checks = map[string]struct {
 	"Deletion": {
 		func(s *sample) bool {
 			return s.namespace.Name == s.cluster.Namespace &&
+				s.archive.Annotations["argocd.argoproj.io/sync-options"] == "Delete=false" &&
 				maps.Equal(s.priority.Annotations, s.namespace.Annotations) &&
 				s.namespace.Annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled" &&
 				s.namespace.Annotations["argocd.argoproj.io/sync-options"] == "Prune=false,Delete=false"
