@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -80,7 +81,11 @@ func (p place) elsewhere(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	const undelete = ". If it was deleted from a bucket with versioning, see kubectl quorate explain undelete"
 	folders, err := archive.Folders(ctx, storage)
+	if asked != "" && errors.Is(err, store.ErrRefused) { // the credentials may end at the namespace's folder
+		return nothingStored("there is no archive in the folder " + asked + undelete)
+	}
 	if err != nil {
 		return err
 	}
@@ -89,7 +94,6 @@ func (p place) elsewhere(ctx context.Context) error {
 			folders[i] = strings.TrimPrefix(folder, prefix+"/") + " below the prefix " + prefix
 		}
 	}
-	const undelete = ". If it was deleted from a bucket with versioning, see kubectl quorate explain undelete"
 	there := "The store has " + strings.Join(folders, ", ")
 	switch {
 	case len(folders) == 0:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -65,5 +66,18 @@ func TestFill_WebPageIsNoEmptyArchive(t *testing.T) {
 	o := fillOptions{startIfEmpty: true}
 	if _, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0); !strings.Contains(fmt.Sprint(err), "check its endpoint") {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestList_EmptyFolderWithCredentialsForOneNamespace(t *testing.T) {
+	t.Parallel()
+	to := storetest.NewS3(t, storetest.Habits{AllowedPrefix: "shop/"}).Destination()
+	for folder, empty := range map[string]bool{"shop/demo": true, "pay/demo": false, "": false} {
+		at := place{driver.Place{
+			Destination: v1alpha1.ArchiveDestination{S3: &to}, Folder: folder, Credentials: storetest.S3Secret(t, "test"),
+		}}
+		if _, err := at.contents(t.Context()); err == nil || errors.As(err, new(nothingStored)) != empty {
+			t.Errorf("the listing of %q ends with %v", folder, err)
+		}
 	}
 }

@@ -18,7 +18,7 @@ func gateway(t *testing.T) v1alpha1.S3Destination {
 	t.Setenv("AWS_ACCESS_KEY_ID", "test")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "testsecret")
 	address := server(t, "QUORATE_S3_SERVER", []string{"ROOT_ACCESS_KEY=test", "ROOT_SECRET_KEY=testsecret"},
-		"--port", "HOST:PORT", "posix", "DATA")
+		"--port", "HOST:PORT", "--iam-dir", t.TempDir(), "posix", "DATA")
 	d := v1alpha1.S3Destination{Bucket: "backups", Endpoint: &address, Region: new("us-east-1")}
 	b, err := openS3(d, "")
 	if err != nil {
