@@ -62,8 +62,8 @@ var (
 		"remove spec.restore")
 	RemoveStaleReplaces = action(`To keep its data, remove only "replaces" and any "to" from spec.restore. To replace ` +
 		"it, set replaces to %s")
-	ChooseLeasedKeys = action("Set spec.restore.leasedKeys to Drop, which restores no key with a lease. Or stop the " +
-		"clients that hold locks, and set it to Restore")
+	ChooseLeasedKeys = action("Set spec.restore.leasedKeys to Drop, which restores no key with a lease, or to " +
+		"Restore once the clients that hold locks are stopped")
 	ChooseRestore = action(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that ` +
 		"restore, or else remove spec.restore to start empty")
 	RetryRestore = action("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod " +
