@@ -57,7 +57,7 @@ func (w *world) undoRefused() bool {
 	}
 	asked := func(what string) bool { return says(describeStatus(c), what) }
 	switch {
-	case asked("else remove spec.restore"):
+	case asked("else remove spec.restore"), asked("Set spec.restore.leasedKeys"):
 		w.withdrawRefused()
 	case asked("remove it to cancel the restore") && w.restoredCopyIsLost():
 		w.takeRestoreBack()

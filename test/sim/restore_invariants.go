@@ -69,8 +69,12 @@ func (w *world) dataRestored(r *state.Reseed) bool {
 // checkGivingWay: a restore stops or replaces a cluster only while the spec asks for it, with consent, and once the
 // data is restored.
 func (w *world) checkGivingWay(r *state.Reseed, what string) {
+	spec := w.cluster().Spec.Restore.DeepCopy()
+	if spec != nil && spec.LeasedKeys == nil && !r.Restore.Asked.DropsLeasedKeys() {
+		spec.LeasedKeys = r.Restore.Asked.LeasedKeys // only the beginning of a restore needs the choice
+	}
 	switch asked := &r.Restore.Asked; {
-	case !equal(w.cluster().Spec.Restore, asked):
+	case !equal(spec, asked):
 		w.fail("%s for a restore that was withdrawn", what)
 	case !w.permitted(asked):
 		w.fail("%s for a restore without consent", what)
