@@ -80,4 +80,5 @@ const (
 	ReasonVolumeGrowthRefused = "VolumeGrowthRefused"
 	ReasonVolumeFull          = "VolumeFull"
 	ReasonDefragmenting       = "Defragmenting"
+	ReasonCompacting          = "Compacting"
 )

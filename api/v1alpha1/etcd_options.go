@@ -15,8 +15,8 @@ type EtcdOptions struct {
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('16Mi')) >= 0",message="quotaBackendBytes must be a quantity of at least 16Mi, such as 2Gi"
 	QuotaBackendBytes *resource.Quantity `json:"quotaBackendBytes,omitempty"`
 
-	// autoCompaction discards old revisions periodically. It is off by default, and without compaction the database
-	// grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction. Setting
+	// autoCompaction discards old revisions periodically. Without it, history is kept until the database is nearly full
+	// (see maintenance.compactOnNoSpace). Leave it off for a kube-apiserver, which runs its own compaction. Setting
 	// it, or shortening its retention, during a NOSPACE alarm compacts at once.
 	// +optional
 	AutoCompaction *AutoCompaction `json:"autoCompaction,omitempty"`

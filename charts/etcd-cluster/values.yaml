@@ -26,7 +26,7 @@ previous:
 cluster:
   labels: {}
   annotations: {}
-  # The spec of the EtcdCluster. By default it has three members with TLS and 8Gi volumes, and no compaction.
+  # The spec of the EtcdCluster. By default it has three members with TLS and 8Gi volumes.
   spec: {}
   #  version: 3.7.5
   #  etcd: {autoCompaction: {mode: Periodic, retention: 1h}}

@@ -6,8 +6,3 @@ metadata:
   name: demo
 spec:
   replicas: 3
-  etcd:
-    # Without compaction the database eventually fills up. Remove this if a kube-apiserver uses the cluster.
-    autoCompaction:
-      mode: Periodic
-      retention: 1h

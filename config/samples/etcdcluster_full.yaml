@@ -68,8 +68,8 @@ spec:
       mode: Automatic
       unusedPercent: 50
       minUnused: 100Mi
-    compactOnNoSpace: false # true drops history when nothing else frees enough
-    keepRevisions: 1000 # how many revisions that compaction keeps
+    compactOnNoSpace: false # never drop history, even if writes stop
+    keepRevisions: 1000 # how many revisions the operator's compaction keeps
   inheritedMetadata: # on all objects of the cluster, including PVCs, Services and Secrets
     labels:
       cost-center: "4711"

@@ -15,7 +15,9 @@ import (
 
 func TestJourney_FullQuotaReportedAndVolumesGrowOnline(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(3, fixedQuota("48Mi")))
+	c := newWorld(t).create("demo", spec(3, fixedQuota("48Mi"), func(s *v1alpha1.EtcdClusterSpec) {
+		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(false)}
+	}))
 	c.ready()
 	pods := c.podUIDs()
 	w := c.write()

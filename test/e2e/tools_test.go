@@ -177,7 +177,7 @@ func TestTools_AutoCompactionResolvesFullQuota(t *testing.T) {
 	}
 	c.eventually("writing until a defragmentation no longer helps", settle, func(context.Context) string {
 		overwrite(50)
-		return framework.Mentions(c.get(), v1alpha1.ConditionDegraded, "Set etcd.autoCompaction")
+		return framework.Mentions(c.get(), v1alpha1.ConditionDegraded, "lower maintenance.keepRevisions")
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd.AutoCompaction = &v1alpha1.AutoCompaction{Mode: v1alpha1.AutoCompactionPeriodic, Retention: "1h"}

@@ -84,10 +84,6 @@ var checks = map[string]struct {
 		},
 		func(s *sample) { s.spec().Storage.MaxSize.Add(resource.MustParse("1Gi")) },
 	},
-	"Compaction": {
-		func(s *sample) bool { return s.spec().Etcd.AutoCompaction != nil },
-		func(s *sample) { s.spec().Etcd.AutoCompaction = nil },
-	},
 	"HTTP port": {
 		func(s *sample) bool { return s.spec().Etcd.HTTPPort != nil },
 		func(s *sample) { s.spec().Etcd.HTTPPort = nil },

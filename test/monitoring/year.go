@@ -44,9 +44,7 @@ type Year struct {
 // alert may fire.
 func (y Year) Run(t *testing.T) {
 	t.Helper()
-	process := prometheus.NewRegistry()
-	process.MustRegister(prometheus.NewGauge(prometheus.GaugeOpts{Name: "quorate_build_info"}))
-	y.Metrics = prometheus.Gatherers{y.Metrics, process}
+	y.Metrics = withBuildInfo(y.Metrics)
 	hours := history{name: "at rest", start: y.Start, interval: time.Hour, forbidden: "ALERTS",
 		series: map[string][]string{}}
 	var use Use
@@ -60,6 +58,25 @@ func (y Year) Run(t *testing.T) {
 		}
 	}
 	hours.check(t)
+}
+
+// RunBusyMonth is Run for 30 busy days, without the calendar.
+func (y Year) RunBusyMonth(t *testing.T) {
+	t.Helper()
+	metrics := withBuildInfo(y.Metrics)
+	hours := history{name: "in a busy month", start: y.Start, interval: time.Hour, forbidden: "ALERTS",
+		series: map[string][]string{}}
+	for range 30 * 24 {
+		hours.scrape(t, metrics)
+		y.Pass(Busy, time.Hour)
+	}
+	hours.check(t)
+}
+
+func withBuildInfo(metrics prometheus.Gatherer) prometheus.Gatherer {
+	process := prometheus.NewRegistry()
+	process.MustRegister(prometheus.NewGauge(prometheus.GaugeOpts{Name: "quorate_build_info"}))
+	return prometheus.Gatherers{metrics, process}
 }
 
 // change runs the first hour of a period.

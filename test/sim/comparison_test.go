@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -31,6 +32,18 @@ func TestCompareData_RevisionsDiffer(t *testing.T) {
 	w.wait(5 * time.Minute)
 	if w.cluster().Status.Waits[0].Reason != reasons.HashesDiffer.Reason || len(w.corruptAlarms()) > 0 {
 		t.Errorf("got the alarms %v and\n%s", w.corruptAlarms(), describeStatus(w.cluster()))
+	}
+}
+
+func TestCompareData_DailyOnDefaultRelease(t *testing.T) {
+	w := atRestWith(t, 3, release(releases.Default), manualRepair)
+	w.etcd.Corrupt(string(w.pod("demo-1").UID))
+	w.pace = 5 * time.Minute
+	for end := w.now.Add(24 * time.Hour); w.now.Before(end) && w.isReady(); {
+		w.step(0)
+	}
+	if w.isReady() {
+		t.Error("the cluster is still Ready after a day")
 	}
 }
 

@@ -41,6 +41,9 @@ func TestAdvice_DoNotDisruptRefused(t *testing.T) {
 			requests := w.failDoNotDisrupt(againstRule)
 			w.apply(1, edit)
 			w.rest()
+			if !waitsForNode(w.pod("demo-0")) {
+				t.Error("the refusal has held up the tolerations")
+			}
 			w.follow(advice.Follows(t, reasons.DoNotDisruptRefused.Action), func(string) {
 				*requests = 0
 				w.wait(20 * time.Minute)

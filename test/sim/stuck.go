@@ -3,11 +3,15 @@ package sim
 import (
 	"context"
 	"net"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -60,6 +64,28 @@ func (k *kube) probeLiveness(pod *corev1.Pod, c *container) {
 		c.end(k.world.now, 137, "")
 		k.world.stick(pod, "")
 	}
+}
+
+// checkFrozenRestart: a frozen member serves no one and keeps its data, so its Pod may be deleted. But the operator
+// restarts it ahead of the kubelet only next to a quorum, with automatic repair, and within the slow member's budget.
+func (w *world) checkFrozenRestart(pod *corev1.Pod) {
+	if !strings.HasSuffix(w.recorded(w.livePod(pod), metadata.AnnotationSlowRestart), string(pod.UID)) {
+		return
+	}
+	repair := ptr.Deref(w.cluster().Spec.Repair, v1alpha1.RepairSpec{})
+	if !w.truth().quorate || ptr.Deref(repair.Mode, "") == v1alpha1.RepairManual {
+		w.fail("frozen Pod %s is deleted without a quorum or automatic repair", pod.Name)
+	}
+	process, _ := w.etcd.State(string(pod.UID))
+	w.checkBudget(w.livePod(pod), restartPurpose{process.MemberID, "being slow"})
+}
+
+// livePod returns the stored Pod of a request, which has only the Pod's name and UID.
+func (w *world) livePod(pod *corev1.Pod) *corev1.Pod {
+	if live, exists := get[*corev1.Pod](w.store, pod.Namespace, pod.Name); exists {
+		return live
+	}
+	return pod
 }
 
 // terminate is what a kubelet does with a Pod that is being deleted.

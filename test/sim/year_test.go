@@ -55,6 +55,20 @@ func TestYear_HealthyClusterRaisesNoAlert(t *testing.T) {
 	}
 }
 
+func TestYear_OverwritesRaiseNoAlert(t *testing.T) {
+	c := newChurn(t, 3)
+	c.scrapeMembers()
+	c.round(0, time.Minute)
+	monitoring.Year{
+		Start: c.now, Metrics: c.registry,
+		Pass: func(_ monitoring.Use, d time.Duration) {
+			c.round(overwrittenPerHour, d-time.Minute)
+			c.pass(time.Minute)
+		},
+	}.RunBusyMonth(t)
+	c.neverStopped()
+}
+
 // scrapeMembers adds the series that Prometheus has for each member that it reaches.
 func (w *advised) scrapeMembers() {
 	up := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "up"}, []string{"job", "namespace", "name", "member"})

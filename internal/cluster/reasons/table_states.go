@@ -37,6 +37,7 @@ var (
 	_ = row(Cause{Reason: v1alpha1.ReasonAuthChanging, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonVolumeGrowing, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonDefragmenting, InProgress: true})
+	_ = row(Cause{Reason: v1alpha1.ReasonCompacting, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonRestoring, Requested: true, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonWaking, Requested: true, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonReplacingMember, Degrades: true, InProgress: true})

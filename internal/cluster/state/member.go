@@ -264,7 +264,7 @@ type Volume struct {
 	Growth VolumeExpansion
 	// Copies records the temporary files of defragmentations; see Member.DefragmentationLeftovers.
 	Copies DefragmentationLeftovers
-	// SlowRestart records the restarts for being slow, and DefragmentationRestart the defragmentations.
+	// SlowRestart records the restarts for being slow or hung, and DefragmentationRestart the defragmentations.
 	// DefragmentationRestart.Target is set from the restart until the member may have clients again.
 	SlowRestart            Backoff
 	DefragmentationRestart Backoff

@@ -278,7 +278,7 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 	if s.Force {
 		return w.remove(ctx, pod, client.GracePeriodSeconds(0))
 	}
-	if s.Drained {
+	if s.ShortGrace {
 		return w.remove(ctx, pod, client.GracePeriodSeconds(1)) // the least that still waits for the kubelet
 	}
 	if err := w.remove(ctx, pod); err != nil || s.Unused == "" {

@@ -63,8 +63,8 @@ func TestApplyMetadata_RefusedDoNotDisruptHidesNoFailure(t *testing.T) {
 		}
 		return nil
 	}
-	if err := w.do(c, steps.ApplyMetadata{}); err != nil || len(w.operator.RefusedAnnotations(c)) != 1 {
-		t.Fatalf("got %v and the notices %v, want only a notice", err, w.operator.RefusedAnnotations(c))
+	if err := w.do(c, steps.ApplyMetadata{}); err != nil || len(w.operator.RefusedProtections(c)) != 1 {
+		t.Fatalf("got %v and the notices %v, want only a notice", err, w.operator.RefusedProtections(c))
 	}
 	c.Object.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: map[string]string{"team": "a"}}
 	err := w.do(c, steps.ApplyMetadata{})

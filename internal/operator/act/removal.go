@@ -66,7 +66,7 @@ func cleanUpRemovedMember(ctx context.Context, w *writer, c *state.Cluster, remo
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {
 		drained := m.Avoided || m.Pod.Withdrawn || !m.Pod.Voter
-		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID, Drained: drained})
+		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID, ShortGrace: drained})
 	}
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("Postponed the cleanup of a removed member", "member", m.Name, "cause", err.Error())

@@ -75,13 +75,13 @@ func TestUpdate_AtRest(t *testing.T) {
 		cluster restingCluster
 		perTurn string
 	}{
-		"the default etcd is left alone": {restingCluster{version: releases.Default}, ""},
-		"3.6 is hashed, the leader last": {restingCluster{version: releases.Etcd36, size: 8 << 20}, "201"},
-		"so is 3.5":                      {restingCluster{version: releases.Etcd35}, "201"},
-		"not if that may stall clients":  {restingCluster{version: releases.Etcd36, size: 9 << 20}, ""},
-		"not if etcd compacts":           {restingCluster{version: releases.Etcd36, autoCompaction: &v1alpha1.AutoCompaction{}}, ""},
-		"not if a client compacts":       {restingCluster{version: releases.Etcd36, clientCompacts: true}, ""},
-		"a turn has three attempts":      {restingCluster{version: releases.Etcd36, hashErr: errors.New("lost")}, "222"},
+		"the default etcd is hashed":          {restingCluster{version: releases.Default}, "201"},
+		"3.6 is hashed, the leader last":      {restingCluster{version: releases.Etcd36, size: 8 << 20}, "201"},
+		"so is 3.5":                           {restingCluster{version: releases.Etcd35}, "201"},
+		"not if that may stall clients":       {restingCluster{version: releases.Etcd36, size: 9 << 20}, ""},
+		"also if it is idle with a retention": {restingCluster{version: releases.Etcd36, autoCompaction: &v1alpha1.AutoCompaction{}}, "201"},
+		"not if a client compacts":            {restingCluster{version: releases.Etcd36, clientCompacts: true}, ""},
+		"a turn has three attempts":           {restingCluster{version: releases.Etcd36, hashErr: errors.New("lost")}, "222"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got, _ := row.cluster.observeFor(t, turns*hashInterval); got != strings.Repeat(row.perTurn, turns) {

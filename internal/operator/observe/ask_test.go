@@ -75,6 +75,7 @@ func (s speaker) Members(context.Context) (etcd.MemberList, error) { return s.li
 func (s speaker) Read(context.Context) error                       { return s.readErr }
 func (s speaker) MayChange(context.Context) error                  { return s.rights }
 func (s speaker) Alarms(context.Context) ([]etcd.Alarm, error)     { return s.alarms, s.alarmError }
+func (s speaker) Compacted(context.Context, int64) (bool, error)   { return false, errors.New("lost") }
 
 func TestAskCluster(t *testing.T) {
 	const id = 0xc1

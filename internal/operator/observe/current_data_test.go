@@ -33,7 +33,9 @@ func TestMostlyCurrent_SamplesRarely(t *testing.T) {
 		revision, inUse, current int64
 		asks, want               bool
 	}{
-		{name: "below half of the quota", revision: 1, inUse: 400, current: 400},
+		{name: "a small database", revision: 1, inUse: 40, current: 40},
+		{name: "below half of the quota", revision: 1, inUse: 400, current: 400, asks: true},
+		{name: "where writes alone cause no sample", after: time.Hour, revision: 2, inUse: 410},
 		{name: "above it", revision: 2, inUse: 600, current: 600, asks: true, want: true},
 		{name: "at rest", after: time.Hour, revision: 2, inUse: 600, want: true},
 		{name: "a failure changes nothing", revision: 3, inUse: 600, current: -1, asks: true, want: true},

@@ -201,7 +201,7 @@ func TestRemedy_EphemeralPods(t *testing.T) {
 
 func TestRemedy_Actionable(t *testing.T) {
 	full := func(size string) *statetest.Builder {
-		return statetest.Formed(3).Volumes(size).Database("7Gi", "7Gi", 0, 1, 2).NoSpace(1)
+		return statetest.Formed(3).Volumes(size).Database("7Gi", "7Gi", 0, 1, 2).NoSpace(1).Spec(keepingHistory)
 	}
 	terminating := func(m *state.Member) { m.Volume.Terminating = true }
 	elsewhere := func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }
