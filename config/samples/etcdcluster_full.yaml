@@ -45,7 +45,7 @@ spec:
     caRotation: "2026-11" # any text; changing it rotates the certificate authorities now
     clientGrace: 24h # how long clients get, twice per rotation, to reload their Secret
   # access:
-  #   authentication: Enabled # needed for key prefixes and passwords
+  #   authentication: Enabled # the default once users has an entry
   #   users: # the namespaces that may have EtcdUsers, and what those may request
   #     - namespaces: [default]
   #       prefixes: [/app/]

@@ -27,7 +27,7 @@ func TestConfirm_StaleCacheDoesNotDisableAuthentication(t *testing.T) {
 		record := jobs.RootUserSecret(o.cluster, jobs.RootUser{Managed: true, TenantCAs: recorded})
 		live := kubetest.New(t, append(tls.Objects(), record)...)
 		cached := fake.NewClientBuilder().WithScheme(live.Scheme()).WithIndex(&v1alpha1.EtcdUser{}, ByCluster, ClusterKeys).Build()
-		r := &Reconciler{Client: cached, Live: live}
+		r := &Reconciler{Client: cached, Live: live, Now: time.Now}
 		if err := r.confirmDisablingAuthentication(t.Context(), *o, decideUserChanges(*o)); !errors.Is(err, want) {
 			t.Errorf("with the recorded CAs %v the answer is %v, want %v", recorded, err, want)
 		}

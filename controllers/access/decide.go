@@ -30,9 +30,10 @@ func decideUserChanges(o observation) decision {
 	}
 	users := o.wantedUsers()
 	record := o.rootSecretForManagedUsers(users)
+	record.Watches = o.openWatches(users)
 	d := decision{record: &record, enabled: o.store.Enabled}
 	exposed := o.membersTrustAnyCA(record.TenantCAs)
-	if permissions.WantsAuthentication(o.cluster) {
+	if o.wantsAuthentication() {
 		d.problem = o.obstacleToEnablingAuth()
 		if d.problem.Message != "" && !d.enabled && !exposed {
 			return d
@@ -41,6 +42,9 @@ func decideUserChanges(o observation) decision {
 		d.problem = o.obstacleToDisablingAuth(users, record)
 		if d.problem.Message == "" {
 			return o.decideToDisableAuthentication(record)
+		}
+		if permissions.AcceptsAuthentication(o.cluster) {
+			d.problem = reasons.Problem{} // no one has asked to turn it off
 		}
 	}
 	if !d.enabled {

@@ -100,7 +100,7 @@ func TestDecide_AuthenticationStaysOnWhileTenantCertificatesAreValid(t *testing.
 		do   func()
 		want string
 	}{
-		{func() { o.cluster.Spec.Access.Authentication = nil }, "would otherwise get full access: web.a"},
+		{func() { o.cluster.Spec.Access.Authentication = new(v1alpha1.AuthenticationDisabled) }, "would otherwise get full access: web.a"},
 		{func() { o.users, o.store.Users["ann"] = nil, nil }, "would otherwise get full access: ann"},
 		{func() { delete(o.store.Users, "ann") }, "caRotation"},
 		{func() { o.store.Enabled = false }, "caRotation"}, // by hand
@@ -127,7 +127,7 @@ func TestDecide_RenewedCAStillAcceptsTenants(t *testing.T) {
 	o := world(user("web.a", "/web/"))
 	o.clientCA.Signer.Identities = []string{"key"}
 	o.settled()
-	o.cluster.Spec.Access.Authentication, o.users = nil, nil
+	o.cluster.Spec.Access.Authentication, o.users = new(v1alpha1.AuthenticationDisabled), nil
 	o.settled()
 	o.clientCA.Signer.Certificates, o.trusted = []string{"renewed"}, []string{"renewed"}
 	if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Message, "withdrawn users' certificates") {
@@ -158,7 +158,7 @@ func TestDecide_DisablingDoesNotReadmitRemovedUser(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
 	o.settled()
-	o.cluster.Spec.Access = nil
+	o.cluster.Spec.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationDisabled)}
 	if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action.String(), "caRotation") {
 		t.Errorf("enabled is %t, and the status says %v", o.store.Enabled, d.problem)
 	}

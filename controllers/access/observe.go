@@ -35,7 +35,11 @@ type observation struct {
 	secret *corev1.Secret
 	record jobs.RootUser
 
-	// clientCA and the fields below are only read if the operator manages etcd's users, or the cluster has had EtcdUsers.
+	// resumedWithoutRecord means that the client CA is older than the EtcdCluster, and NAME-root-user is missing. Only
+	// etcd then shows whether that CA may have signed for tenants.
+	resumedWithoutRecord bool
+
+	// clientCA and the fields below are only read if the operator reads etcd's users, or the cluster has had EtcdUsers.
 
 	clientCA state.CAState
 	// trusted are the client CAs that the members' Pods trust. trustUnknown reports whether a Pod may trust others.
@@ -45,12 +49,9 @@ type observation struct {
 	// member's Pod has no certificates, even one that is stopping.
 	pods        []state.Pod
 	plainMember bool
-	store       *permissions.Store
-}
-
-// managesEtcdUsers reports whether the operator manages etcd's users. Otherwise it never queries them.
-func (o observation) managesEtcdUsers() bool {
-	return permissions.WantsAuthentication(o.cluster) || permissions.HasAuthentication(o.cluster) || o.record.Managed
+	// containers are the IDs of the members' running containers.
+	containers []string
+	store      *permissions.Store
 }
 
 // whyCannotChangeUsers says why etcd's users cannot be changed now; empty if the operator can change them.
@@ -82,7 +83,7 @@ func (o observation) whyEtcdUnreachable() string {
 
 // observe reads Kubernetes through reader. EtcdUsers always come from the cache.
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key client.ObjectKey) (observation, error) {
-	o := observation{now: time.Now(), cluster: &v1alpha1.EtcdCluster{}}
+	o := observation{now: r.Now(), cluster: &v1alpha1.EtcdCluster{}}
 	err := reader.Get(ctx, key, o.cluster)
 	if err != nil {
 		return o, fmt.Errorf("read the EtcdCluster: %w", err)
@@ -97,12 +98,16 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 		o.record = jobs.ReadRootUser(o.secret)
 	}
 	o.record.Password, o.record.Seed = cmp.Or(o.record.Password, rand.Text()), cmp.Or(o.record.Seed, rand.Text())
-	if !o.managesEtcdUsers() && (!canIssueCertificates(o.cluster) || (o.secret == nil && len(o.users) == 0)) {
-		return o, nil
-	}
 	ca, err := ClusterSecret(ctx, reader, o.cluster, certs.CAName(key.Name, state.ClientSide))
 	if err != nil {
 		return o, err
+	}
+	issues := canIssueCertificates(o.cluster)
+	o.resumedWithoutRecord = issues && o.secret == nil && ca != nil &&
+		ca.CreationTimestamp.Before(&o.cluster.CreationTimestamp)
+	hasHadUsers := issues && (o.secret != nil || len(o.users) > 0)
+	if !o.readsEtcdUsers() && !hasHadUsers {
+		return o, nil
 	}
 	if ca != nil {
 		o.clientCA, _ = certs.ParseCA(ca) // the cluster's status says what is damaged
@@ -166,6 +171,9 @@ func (o *observation) readPods(ctx context.Context, reader client.Reader) error 
 func (o *observation) addPod(p state.Pod) {
 	if !p.HasCertificates() && !p.Finished {
 		o.plainMember = true
+	}
+	if p.ContainerID != "" {
+		o.containers = append(o.containers, p.ContainerID)
 	}
 	if p.Voter && p.IP != "" && !p.Terminating {
 		o.pods = append(o.pods, p)

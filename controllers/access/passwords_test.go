@@ -45,7 +45,7 @@ func (o *observation) grantedByEarlierRelease() string {
 func adminWorld(authentication bool) *observation {
 	o := world(user("admin.a"))
 	if !authentication {
-		o.cluster.Spec.Access.Authentication = nil
+		o.cluster.Spec.Access.Authentication = new(v1alpha1.AuthenticationDisabled)
 	}
 	return o
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -33,7 +34,7 @@ func (o observation) obstacleToEnablingAuth() reasons.Problem {
 		}
 	}
 	// A cluster that was created with authentication has had no clients without it.
-	if jobs.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
+	if metadata.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
 		return reasons.AuthChangeRefused.With("authentication stays off: the JSON gateway would reject any certificate " +
 			"with a common name").Do(reasons.GiveGatewayClientsPasswords)
 	}
@@ -55,7 +56,10 @@ func (o observation) fullAccessUserNames() []string {
 // Problem means that there is none.
 // Invariant: authentication stays enabled while a member accepts a certificate of a user with limited permissions.
 func (o observation) obstacleToDisablingAuth(users []permissions.User, record jobs.RootUser) reasons.Problem {
-	const stays = "authentication stays on"
+	stays := "authentication stays on"
+	if permissions.AuthenticationUnset(o.cluster) {
+		stays += " despite " + permissions.ExceptionToDefault(o.cluster)
+	}
 	switch tenants := o.restrictedUserNames(users); {
 	case o.store.Enabled && len(tenants) > 0:
 		return reasons.AuthChangeRefused.With(stays + ", because these users would otherwise get full access: " +

@@ -2,10 +2,10 @@ package access
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
-	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -17,6 +17,9 @@ const keptCAs = 64
 // namespacedName returns "namespace/name", which identifies an EtcdUser in the cluster's status and in the Secret
 // NAME-root-user.
 func namespacedName(u *v1alpha1.EtcdUser) string { return u.Namespace + "/" + u.Name }
+
+// etcdName returns the name in etcd for a namespacedName.
+func etcdName(namespaced string) string { return strings.Replace(namespaced, "/", ".", 1) }
 
 // canIssueCertificates reports whether the operator can get certificates for EtcdUsers in the cluster's TLS mode.
 func canIssueCertificates(c *v1alpha1.EtcdCluster) bool {
@@ -69,7 +72,7 @@ func (o observation) rootSecretForManagedUsers(users []permissions.User) jobs.Ro
 			cas = append(cas, w.CAs...)
 		}
 		removed := slices.DeleteFunc(o.store.Unwanted(users), permissions.IsPasswordUser)
-		if !record.Managed || len(o.restrictedUserNames(users)) > 0 || (len(removed) > 0 && !o.rootSecretPredatesCluster()) {
+		if !record.Managed || len(o.restrictedUserNames(users)) > 0 || len(removed) > 0 {
 			cas = append(cas, o.signingCAIDs()...)
 		}
 		record.TenantCAs = slices.Clone(record.TenantCAs)
@@ -89,14 +92,6 @@ func dropOldestUnusedCAs(recorded, inUse []string) []string {
 	return slices.DeleteFunc(recorded, func(ca string) bool {
 		return slices.Contains(oldest, ca) && !slices.Contains(inUse, ca)
 	})
-}
-
-// rootSecretPredatesCluster reports whether the Secret NAME-root-user was retained, with the data, from an earlier
-// EtcdCluster. The Secret then lists the CAs of that cluster's users. The current CAs, which the operator generated,
-// have signed for a user only if the Secret lists them too.
-func (o observation) rootSecretPredatesCluster() bool {
-	return o.secret != nil && o.secret.CreationTimestamp.Before(&o.cluster.CreationTimestamp) &&
-		!certs.HasSource(o.cluster)
 }
 
 // usersWithoutCertificate are the etcd names of the EtcdUsers that have never had a certificate.

@@ -29,7 +29,8 @@ func TestDecide_RandomSchedules(t *testing.T) {
 			"users are deleted":  func(*rapid.T) { o.users = nil },
 			"the owner permits":  func(t *rapid.T) { spec.Users[0].Prefixes = prefixes.Draw(t, "permitted") },
 			"on":                 func(*rapid.T) { spec.Authentication = new(v1alpha1.AuthenticationEnabled) },
-			"off":                func(*rapid.T) { spec.Authentication = nil },
+			"off":                func(*rapid.T) { spec.Authentication = new(v1alpha1.AuthenticationDisabled) },
+			"unset":              func(*rapid.T) { spec.Authentication = nil },
 			"a rotation goes on": func(*rapid.T) { o.rotate() },
 			"a crash":            func(t *rapid.T) { o.step(rapid.IntRange(0, 6).Draw(t, "calls")) },
 			"reconciles": func(t *rapid.T) {

@@ -26,7 +26,7 @@ func TestWithdrawal_WithoutAuthentication(t *testing.T) {
 	} {
 		o := world(user("admin.a"))
 		spec := o.cluster.Spec.Access
-		spec.Authentication = nil
+		spec.Authentication = new(v1alpha1.AuthenticationDisabled)
 		o.settled()
 		withdraw(o)
 		if o.settled(); o.store.Enabled || names(o.usersStatus(false).Withdrawn) != "admin/a" {
@@ -36,7 +36,7 @@ func TestWithdrawal_WithoutAuthentication(t *testing.T) {
 		if o.settled(); o.usersStatus(true) != nil && len(o.usersStatus(true).Withdrawn) > 0 {
 			t.Errorf("%s: with authentication the status is still %+v", name, o.usersStatus(true))
 		}
-		spec.Authentication = nil
+		spec.Authentication = new(v1alpha1.AuthenticationDisabled)
 		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action.String(), "caRotation") {
 			t.Errorf("%s: before a rotation, enabled is %t, and the status says %v", name, o.store.Enabled, d.problem)
 		}
@@ -53,7 +53,7 @@ func TestDecide_DisablingNeedsNoRotationWithoutRestrictedUsers(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
 	o.settled()
-	o.cluster.Spec.Access.Authentication = nil
+	o.cluster.Spec.Access.Authentication = new(v1alpha1.AuthenticationDisabled)
 	if d := o.settled(); o.store.Enabled {
 		t.Errorf("authentication stays on: %v", d.problem)
 	}
@@ -62,7 +62,7 @@ func TestDecide_DisablingNeedsNoRotationWithoutRestrictedUsers(t *testing.T) {
 func TestDecide_CreatesExistingUsersBeforeEnabling(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
-	o.cluster.Spec.Access.Authentication = nil
+	o.cluster.Spec.Access.Authentication = new(v1alpha1.AuthenticationDisabled)
 	o.settled()
 	o.users = []v1alpha1.EtcdUser{user("admin.a", "/x/"), user("web.new", "/web/")}
 	o.cluster.Spec.Access.Authentication = new(v1alpha1.AuthenticationEnabled)

@@ -22,11 +22,11 @@ func TestJourney_UserInOtherNamespaceSurvivesCARotation(t *testing.T) {
 	c.ready()
 	web.userIs("dns", metav1.ConditionFalse, v1alpha1.ReasonNotPermitted)
 	start := time.Now()
-	c.edit(permits(web.namespace))
+	c.edit(permitsWithoutAuthentication(web.namespace))
 	web.userIs("dns", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	t.Logf("the Secret is usable %s after the cluster permits it", time.Since(start).Round(time.Millisecond))
 	writing, old := c.writeEvery(50*time.Millisecond), c.credentials()
-	c.edit(authentication(v1alpha1.AuthenticationEnabled))
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Access.Authentication = nil }) // the default
 	c.ready()
 	writing.continues()
 	c.noWriteFailed(writing.nothingLost(), "while authentication was switched on")

@@ -26,7 +26,7 @@ func TestUser_SecretsWorkWithClusterAPI(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(3, version(releases.Etcd35), permits(w.namespace)))
+	c := w.create("demo", spec(3, version(releases.Etcd35), permitsWithoutAuthentication(w.namespace)))
 	w.createUser("prod", c, func(s *v1alpha1.EtcdUserSpec) {
 		for name, data := range map[string]map[string]v1alpha1.UserValue{
 			"prod-apiserver-etcd-client": {"tls.crt": v1alpha1.ValueCertificate, "tls.key": v1alpha1.ValuePrivateKey},

@@ -23,7 +23,7 @@ func TestUser_SurvivesRestoreQuorumLossAndHibernation(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			w.localOnly()
-			c := w.create("demo", spec(3, version(release), permits(w.namespace)))
+			c := w.create("demo", spec(3, version(release), permitsWithoutAuthentication(w.namespace)))
 			c.ready()
 			w.archive("demo", w.archiveVolume(), nil)
 			kept := c.fill()

@@ -27,7 +27,7 @@ func allows(namespace string, prefixes ...v1alpha1.KeyPrefix) func(*v1alpha1.Etc
 func TestUser_NarrowedAccessKeepsOnlyWhatIsPermitted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	c := w.create("demo", spec(1, permits(w.namespace)))
+	c := w.create("demo", spec(1, permitsWithoutAuthentication(w.namespace)))
 	w.createUser("shop", c)
 	w.createUser("gone", c)
 	c.ready()
@@ -51,7 +51,7 @@ func TestUser_NarrowedAccessKeepsOnlyWhatIsPermitted(t *testing.T) {
 func TestAuth_StaysOnForEarlierWithdrawnUser(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	c := w.create("demo", spec(1, permits(w.namespace)))
+	c := w.create("demo", spec(1, permitsWithoutAuthentication(w.namespace)))
 	w.createUser("old", c)
 	c.ready()
 	old := w.application("old", c)

@@ -23,6 +23,13 @@ func authentication(to v1alpha1.Authentication) func(*v1alpha1.EtcdClusterSpec) 
 	return func(s *v1alpha1.EtcdClusterSpec) { s.Access.Authentication = &to }
 }
 
+func permitsWithoutAuthentication(namespace string) func(*v1alpha1.EtcdClusterSpec) {
+	return func(s *v1alpha1.EtcdClusterSpec) {
+		permits(namespace)(s)
+		authentication(v1alpha1.AuthenticationDisabled)(s)
+	}
+}
+
 // may limits a user to one prefix.
 func may(access v1alpha1.KeyAccess, prefix string) func(*v1alpha1.EtcdUserSpec) {
 	return func(s *v1alpha1.EtcdUserSpec) {

@@ -83,7 +83,7 @@ func TestUser_SecretsRepairedRenewedOrReported(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(1, permits(w.namespace)))
+	c := w.create("demo", spec(1, permitsWithoutAuthentication(w.namespace)))
 	w.createUser("dns", c, func(s *v1alpha1.EtcdUserSpec) {
 		s.Secrets = []v1alpha1.UserSecret{{Name: "dns-etcd", Annotations: map[string]string{"example.com/copy": "true"}}}
 	})
@@ -120,7 +120,7 @@ func TestUser_SecretsRepairedRenewedOrReported(t *testing.T) {
 	w.kubectl("delete", "secret", "key")
 	w.userIs("split", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 
-	c.edit(permits("another"))
+	c.edit(permitsWithoutAuthentication("another"))
 	w.pluginPrints([]string{plugin, "--kubeconfig", c.Kubeconfig(), "-n", c.namespace, "status", "demo"},
 		w.namespace+".dns: withdrawn, but still has access")
 }

@@ -1,9 +1,11 @@
 package integration
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -82,5 +84,32 @@ func TestAuthentication_NeedsDedicatedCA(t *testing.T) {
 	} {
 		c := etcdCluster(t, namespace, "demo", `{access: {authentication: Enabled}, tls: `+tt.tls+`}`)
 		refusedWith(t, tt.tls, server.Client.Create(t.Context(), c, client.DryRunAll), tt.want)
+	}
+}
+
+func TestAuthentication_ByDefaultKeepsDedicatedCA(t *testing.T) {
+	namespace := newNamespace(t)
+	const (
+		alone   = "first set access.authentication: Disabled"
+		secrets = `"tls": {"mode": "Secrets", "secrets": {"peer": "a", "server": "b", "client": "c"}}`
+		issuer  = `"tls": {"mode": "CertManager", "certManager": {"peerIssuer": {"name": "a"}, "clientIssuer": {"name": "b", "kind": "%s"}}}`
+		on      = `{"status": {"authentication": "Enabled"}}`
+	)
+	patch := func(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
+	for i, tt := range []struct{ stored, status, edit, want string }{
+		{``, on, secrets, alone},
+		{``, on, secrets + `, "access": {"authentication": ""}`, alone},
+		{``, on, fmt.Sprintf(issuer, "ClusterIssuer"), alone},
+		{fmt.Sprintf(issuer, "Issuer"), on, fmt.Sprintf(issuer, "ClusterIssuer"), alone},
+		{``, on, fmt.Sprintf(issuer, "Issuer"), ""},
+		{``, on, secrets + `, "access": {"authentication": "Disabled"}`, ""},
+		{``, `{}`, secrets, ""},
+		{secrets, on, `"replicas": 5`, ""},
+	} {
+		c := createCluster(t, namespace, fmt.Sprint("demo", i), "{"+tt.stored+"}")
+		if err := server.Client.Status().Patch(t.Context(), c, patch(tt.status)); err != nil {
+			t.Fatal(err)
+		}
+		refusedWith(t, tt.edit, server.Client.Patch(t.Context(), c, patch(`{"spec": {`+tt.edit+`}}`)), tt.want)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/etcdmodel"
@@ -344,7 +344,7 @@ func TestAdvice_AuthenticationNotEnabled(t *testing.T) {
 	})
 	t.Run("because of the JSON gateway", func(t *testing.T) {
 		w := withUsers(t, false, inEtcd(func(o *v1alpha1.EtcdOptions) {
-			o.ExtraArgs = []v1alpha1.ExtraArg{{Name: member.FlagGateway, Value: "true"}}
+			o.ExtraArgs = []v1alpha1.ExtraArg{{Name: metadata.FlagGateway, Value: "true"}}
 		}))
 		w.setAuthentication(true)
 		w.follow(advice.Follows(t, reasons.GiveGatewayClientsPasswords), func(string) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -51,7 +52,8 @@ func (k *kube) read(kind, name string) (map[string]string, error) {
 func (k *kube) mount(pod *corev1.Pod) (files, error) {
 	mounted := files{}
 	for _, v := range pod.Spec.Volumes {
-		if err := k.mountVolume(pod, v, mounted); err != nil {
+		optional := v.Secret != nil && ptr.Deref(v.Secret.Optional, false)
+		if err := k.mountVolume(pod, v, mounted); err != nil && !optional {
 			return nil, err
 		}
 	}

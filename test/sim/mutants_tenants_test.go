@@ -1,6 +1,6 @@
 package sim
 
-// tenantMutants break the two invariants of the theme "tenants".
+// tenantMutants break the invariants of the theme "tenants".
 func tenantMutants() []mutant {
 	const (
 		more      = "no credential opens more than the specs permit"
@@ -8,6 +8,7 @@ func tenantMutants() []mutant {
 		effective = "internal/cluster/permissions/effective.go"
 		changes   = "internal/cluster/permissions/changes.go"
 		decide    = "controllers/access/decide.go"
+		watches   = "controllers/access/watches.go"
 	)
 	list := []mutant{
 		{name: "give a user all that it requests", breaks: more, edits: []mutation{{
@@ -37,6 +38,18 @@ func tenantMutants() []mutant {
 		{name: "switch to restored data with outdated authentication", breaks: more, focus: "while a restore", edits: []mutation{{
 			planDir + "rules/reseed/reseed.go", "restores.HasOutdatedAuthentication(c, r):",
 			"restores.HasOutdatedAuthentication(c, r) && !MUTANT:",
+		}}},
+		{name: "turn the default off with the last entry", breaks: more, focus: "default|removes", edits: []mutation{{
+			decide, "if d.problem.Message == \"\" {", "if d.problem.Message == \"\" || MUTANT && permissions.AuthenticationUnset(o.cluster) {",
+		}}},
+		{name: "forget the watches of a withdrawn user", breaks: "no watch outlasts its access without a notice", edits: []mutation{{
+			watches, "if !isBack &&", "if !isBack && !MUTANT &&",
+		}}},
+		{name: "end watches twice in a day", breaks: "ending watches restarts a member once a day at most", edits: []mutation{{
+			watches, "w.Started = o.now.UTC()", "if !MUTANT {\nw.Started = o.now.UTC()\n}",
+		}}},
+		{name: "restart a single member to end watches", breaks: "withdrawing access causes no outage", edits: []mutation{{
+			planDir + "rules/authentication/watches.go", "c.VoterCount() > 1 &&", "(c.VoterCount() > 1 || MUTANT) &&",
 		}}},
 		{name: "give nothing to a user that requests too much", breaks: less, edits: []mutation{{
 			effective, "} else if u.All || r.isPrefix() {", "} else if (u.All || r.isPrefix()) && !MUTANT {",

@@ -266,7 +266,8 @@ func (w *world) rotating() bool { return w.rotations > 0 && w.unsettled() != "" 
 func (w *world) checkTenantsAtRest() {
 	c, s, granted, members := w.cluster(), w.tenants.users(w.formed), w.granted(), w.runningMembers()
 	status := ptr.Deref(c.Status.Users, v1alpha1.UsersStatus{})
-	if s.Enabled != permissions.WantsAuthentication(c) || s.Enabled != permissions.HasAuthentication(c) {
+	staysOn := s.Enabled && permissions.AcceptsAuthentication(c)
+	if (s.Enabled != permissions.WantsAuthentication(c) && !staysOn) || s.Enabled != permissions.HasAuthentication(c) {
 		w.fail("authentication is enabled: %t, unlike in the spec or the status", s.Enabled)
 	}
 	bypass := w.firstVersion == bypassable
@@ -289,6 +290,7 @@ func (w *world) checkTenantsAtRest() {
 		}
 	}
 	w.checkWithdrawnAreListed(status.Withdrawn, granted)
+	w.checkWatchesAreNamed()
 }
 
 func (w *world) checkWithdrawnAreListed(withdrawn []v1alpha1.UserNotice, granted map[string]permitted) {
@@ -312,7 +314,8 @@ func lists(notices []v1alpha1.UserNotice, name string) bool {
 func (w *world) loseUserRecord() {
 	if c := w.cluster(); w.tenants.calm >= calmRounds && permissions.WantsAuthentication(c) &&
 		permissions.HasAuthentication(c) {
-		w.tenants.calm = 0
+		w.tenants.calm, w.tenants.watches.open = 0, nil // an operator that restarts now forgets them
+		w.tenants.watches.lostRecords++
 		deleteNamed(w, "Secret", jobs.RootUserName(clusterName))
 	}
 }

@@ -40,6 +40,7 @@ type tenants struct {
 	recent      map[string]permitted
 	credentials []*credential
 	apps        map[types.UID]*application
+	watches     watches
 }
 
 func newTenants() *tenants {
@@ -69,6 +70,7 @@ func (w *world) addUserControllers(op *operator) {
 	}
 	op.access = &access.Reconciler{
 		Client: c, Live: live, Ledger: ledger, WakeCluster: func(string) {},
+		Now: op.reconciler.Observer.Now, Events: op.reconciler.Events,
 		WakeUser: func(context.Context, client.ObjectKey) {},
 		Dial:     func(t etcd.Target) (access.Etcd, error) { return authClient{w, op, t}, nil },
 	}
@@ -207,7 +209,7 @@ func (a authClient) Do(ctx context.Context, change permissions.Change) error {
 		w.fail("etcd rejects the call %s", change)
 		return errors.New("etcd rejects the call")
 	}
-	s.Apply(change)
+	w.applyUserChange(s, change)
 	w.writes++
 	w.seen.steps["etcd: "+string(change.Kind)]++
 	w.checkTenants()

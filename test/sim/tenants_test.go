@@ -86,6 +86,7 @@ func tenantEdits(w *world) []action {
 			w.allow(entry.Namespaces[0], entry)
 		}},
 		{"the owner switches authentication", 5, withTenants, func(*draws) { w.setAuthentication(!permissions.WantsAuthentication(w.cluster())) }},
+		{"the owner leaves authentication to the default", 3, withTenants, func(*draws) { w.unsetAuthentication() }},
 		{"the owner removes a namespace", 5, withTenants, func(r *draws) { w.allow(drawNamespace(r)) }},
 		{"a team deletes its EtcdUser", 5, withTenants, func(r *draws) { w.deleteUser(drawNamespace(r)) }},
 		{"a team rotates its password", 5, withTenants, func(r *draws) {
@@ -96,7 +97,7 @@ func tenantEdits(w *world) []action {
 			}
 		}},
 		{"the owner restricts the client Secret", 5, withTenants, func(*draws) {
-			if permissions.WantsAuthentication(w.cluster()) {
+			if permissions.RequiresAuthentication(w.cluster()) {
 				w.editAccess("NoRights", func(s *v1alpha1.AccessSpec) { s.ClientSecret = new(v1alpha1.ClientSecretNoRights) })
 			}
 		}},
@@ -184,6 +185,10 @@ func (w *world) setAuthentication(on bool) {
 			s.Authentication = new(v1alpha1.AuthenticationEnabled)
 		}
 	})
+}
+
+func (w *world) unsetAuthentication() {
+	w.editAccess("authentication unset", func(s *v1alpha1.AccessSpec) { s.Authentication, s.ClientSecret = nil, nil })
 }
 
 // switchDuringRestore switches authentication once a restore has started to read its data. Meanwhile, the controller for

@@ -24,7 +24,7 @@ func Permitted(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) User {
 // gets no first certificate, and therefore nothing, while etcd could not be relied on to restrict it.
 func Effective(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) User {
 	permitted := Permitted(c, u)
-	if len(permitted.Ranges) > 0 && u.Status.Issuer == nil && (!WantsAuthentication(c) || BypassIn(c) != nil) {
+	if len(permitted.Ranges) > 0 && u.Status.Issuer == nil && (!admitsTenants(c) || BypassIn(c) != nil) {
 		return User{Name: permitted.Name}
 	}
 	return permitted
@@ -90,6 +90,24 @@ func (u User) Includes(other User) bool {
 		return access != r.Access && access != v1alpha1.AccessReadWrite
 	}
 	return u.All || (!other.All && !slices.ContainsFunc(other.Ranges, lacks))
+}
+
+// ReadPrefixes returns the prefixes that the user can read. The empty prefix stands for all keys.
+func (u User) ReadPrefixes() (prefixes []string) {
+	if u.All {
+		return []string{""}
+	}
+	for _, r := range u.Ranges {
+		if r.Access != v1alpha1.AccessWrite {
+			prefixes = append(prefixes, r.Key)
+		}
+	}
+	return prefixes
+}
+
+// Reads reports whether the user can read all keys with the prefix.
+func (u User) Reads(prefix string) bool {
+	return slices.ContainsFunc(u.ReadPrefixes(), func(own string) bool { return strings.HasPrefix(prefix, own) })
 }
 
 // Permissions returns the user's ranges in the form of an EtcdUser's spec.

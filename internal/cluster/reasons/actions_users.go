@@ -26,6 +26,8 @@ var (
 	GrantRootRole               = action("To give it access, grant the role root to the user %q")
 	GiveIssuerNewCA             = action("Give the client certificate issuer a new CA key" + orKeepAuth)
 
+	RestartToEndWatches = action("To end them now, run: kubectl quorate restart %s -n %s")
+
 	GiveGatewayClientsPasswords = action("Give its clients an EtcdUser with a password and withCommonName: false, then " +
 		"set spec.access.gatewayClientsHavePasswords: true")
 	CorrectUserSecrets = action("Correct spec.secrets, or the quota or policy that rejects the Secret. If the Secret is " +

@@ -17,6 +17,16 @@ var (
 	// ignore policies.
 	PlainTextBehindPolicy = PlainTextOpen.asNotice()
 
+	AuthDefaultHeld = notice(Cause{
+		Reason:  "AuthDefaultHeld",
+		Message: "the operator does not enforce spec.access by default, because %s",
+		Action:  action("To choose for yourself, set spec.access.authentication to Enabled or Disabled"),
+	})
+	WatchesOutlastAccess = notice(Cause{
+		Reason:  "WatchesOutlastAccess",
+		Message: "read access was withdrawn from %s, but open watches keep delivering until the members restart",
+	})
+
 	AliasNotSwitched = row(Cause{
 		Reason: v1alpha1.ReasonAliasNotSwitched, Level: LevelAdvisory, GracePeriod: applied, Runbook: "conflicts",
 		Message: "Service %s is listed in spec.clientService.aliases, but the operator did not create it and it does not " +

@@ -65,7 +65,7 @@ func (c *Cluster) HashDiffersFromMajority(m Member) bool {
 
 // HashCommand is the command that compares the data of the running members. It runs in each member's own Pod, because
 // Services do not route to Pods that are not ready.
-// With authentication, etcdctl has no permissions there.
+// With authentication, etcdctl may have no permissions there.
 func (c *Cluster) HashCommand() string {
 	if c.Authentication.Enabled {
 		return fmt.Sprintf("kubectl quorate ctl %s -n %s -- endpoint hashkv", c.Object.Name, c.Object.Namespace)

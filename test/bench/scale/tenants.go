@@ -81,7 +81,10 @@ func (m measurement) createTenants(ctx context.Context) error {
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key(0).Name},
 		Spec: v1alpha1.EtcdClusterSpec{
 			Version: new(scope.Etcd()),
-			Access:  &v1alpha1.AccessSpec{Users: []v1alpha1.UserAccess{{Namespaces: namespaces, AllRights: new(true)}}},
+			Access: &v1alpha1.AccessSpec{ // the simulated members have no users
+				Authentication: new(v1alpha1.AuthenticationDisabled),
+				Users:          []v1alpha1.UserAccess{{Namespaces: namespaces, AllRights: new(true)}},
+			},
 		},
 	}}
 	for _, name := range namespaces {

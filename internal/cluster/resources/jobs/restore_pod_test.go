@@ -79,6 +79,7 @@ func TestRestorePod_AuthenticationUnsetFlag(t *testing.T) {
 	}{
 		"no access":         {nil, true},
 		"no authentication": {&v1alpha1.AccessSpec{}, true},
+		"the default":       {&v1alpha1.AccessSpec{Users: []v1alpha1.UserAccess{{AllRights: new(true)}}}, false},
 		"Disabled":          {&v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationDisabled)}, false},
 		"Enabled":           {&v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}, false},
 	} {

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,7 +15,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -28,6 +28,7 @@ const (
 	keyWithdrawn  = "withdrawn"
 	keyPasswords  = "passwords"
 	keyPrevious   = "previous-passwords"
+	keyWatches    = "open-watches"
 	// ownUser ends the line of a password that has its own etcd user.
 	ownUser = "own-user"
 )
@@ -51,6 +52,27 @@ type RootUser struct {
 	Passwords map[types.UID]PasswordVersion
 	// Previous lists the replaced passwords that are still valid, by the UID of their EtcdUser, oldest first.
 	Previous map[types.UID][]PreviousPassword
+	// Watches are those that may have outlasted their users' access.
+	Watches OpenWatches
+}
+
+// OpenWatches is the record for the rollouts that end withdrawn users' watches. It is stored as JSON.
+type OpenWatches struct {
+	// Reads are sorted from the oldest.
+	Reads []WithdrawnRead `json:"reads,omitempty"`
+	// Started is when the last rollout started.
+	Started time.Time `json:"started,omitzero"`
+}
+
+// WithdrawnRead is a prefix that an etcd user could once watch. The empty prefix stands for all keys.
+type WithdrawnRead struct {
+	User   string `json:"user,omitempty"`
+	Prefix string `json:"prefix,omitempty"`
+	// At is when etcd was found to deny the read, and Containers are the members' that ran then. Both are empty before.
+	At         time.Time `json:"at,omitzero"`
+	Containers []string  `json:"containers,omitempty"`
+	// Due reports whether a rollout has started for these containers.
+	Due bool `json:"due,omitempty"`
 }
 
 // PreviousPassword is a replaced password that stays valid during an overlap.
@@ -99,6 +121,9 @@ func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
 	}
 	if len(r.Previous) > 0 {
 		s.Data[keyPrevious] = encodePrevious(r.Previous)
+	}
+	if len(r.Watches.Reads) > 0 || !r.Watches.Started.IsZero() {
+		s.Data[keyWatches], _ = json.Marshal(r.Watches) // plain data
 	}
 	return s
 }
@@ -170,15 +195,8 @@ func ReadRootUser(s *corev1.Secret) RootUser {
 	if lines, recorded := s.Data[keyPasswords]; recorded {
 		r.Passwords = decodePasswords(lines)
 	}
+	_ = json.Unmarshal(s.Data[keyWatches], &r.Watches) // a damaged record must not keep access from being withdrawn
 	return r
-}
-
-// HasGateway reports whether the spec enables the JSON gateway.
-func HasGateway(c *v1alpha1.EtcdCluster) bool {
-	return c.Spec.Etcd != nil && slices.ContainsFunc(c.Spec.Etcd.ExtraArgs, func(arg v1alpha1.ExtraArg) bool {
-		on, _ := strconv.ParseBool(arg.Value)
-		return arg.Name == member.FlagGateway && on
-	})
 }
 
 // Flags of the programs that restore or salvage a database.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // extraFlag is a flag that the operator knows: its names, and what its value must be.
@@ -29,7 +30,7 @@ func extraFlags() []extraFlag {
 		{always("bcrypt-cost"), number(4, 31)},
 		{graduated("compaction-batch-limit"), number(1, math.MaxInt32)},
 		{graduated("compaction-sleep-interval"), duration(time.Nanosecond)},
-		{always(FlagGateway), oneOf("true", "false")},
+		{always(metadata.FlagGateway), oneOf("true", "false")},
 		{always("grpc-keepalive-interval"), duration(0)},
 		{always(flagMinTime), duration(0)},
 		{always("grpc-keepalive-timeout"), duration(0)},

@@ -110,8 +110,8 @@ func TestPod_MountsEveryTLSFile(t *testing.T) {
 			files[env.Value] = true
 		}
 	}
-	if len(files) != 6 {
-		t.Errorf("flags and variables name the files %v, want 6", files)
+	if len(files) != 8 {
+		t.Errorf("flags and variables name the files %v, want 8", files)
 	}
 	for file := range files {
 		if !mounted(pod, file) {
@@ -152,8 +152,9 @@ func TestVolumesWithCertificates(t *testing.T) {
 		{Name: "trust", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
 			LocalObjectReference: corev1.LocalObjectReference{Name: spectest.Trust}, DefaultMode: new(int32(0o440)),
 		}}},
-		secret("peer-tls", "demo-peer-tls"), secret("server-tls", "demo-server-tls"),
+		secret("peer-tls", "demo-peer-tls"), secret("server-tls", "demo-server-tls"), secret("client-tls", "demo-client-tls"),
 	}
+	want[3].Secret.Optional = new(true) // only etcdctl needs it
 	// Modes with external Secrets publish copies under the same names: the members never see those Secrets.
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSManaged, v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		pod := tlsPod(spectest.Cluster(spectest.TLSMode(mode)), state.Start{Trust: spectest.Trust})
@@ -165,7 +166,7 @@ func TestVolumesWithCertificates(t *testing.T) {
 				t.Errorf("mode %s: the mount %s can be written to, or is never brought up to date: %+v", mode, m.Name, m)
 			}
 		}
-		if len(pod.Spec.Containers[0].VolumeMounts) != 5 {
+		if len(pod.Spec.Containers[0].VolumeMounts) != 6 {
 			t.Errorf("mode %s: got the mounts %+v", mode, pod.Spec.Containers[0].VolumeMounts)
 		}
 	}
@@ -187,8 +188,8 @@ func TestEtcdctlNeedsNoFlagsInAMember(t *testing.T) {
 	}
 	want := map[string]string{
 		"ETCDCTL_CACERT": "/etc/etcd/tls/trust/client-ca.crt",
-		"ETCDCTL_CERT":   "/etc/etcd/tls/server/tls.crt",
-		"ETCDCTL_KEY":    "/etc/etcd/tls/server/tls.key",
+		"ETCDCTL_CERT":   "/etc/etcd/tls/client/tls.crt",
+		"ETCDCTL_KEY":    "/etc/etcd/tls/client/tls.key",
 	}
 	if diff := cmp.Diff(want, of(tlsPod(spectest.Cluster(), state.Start{Trust: spectest.Trust}))); diff != "" {
 		t.Errorf("with TLS (-want +got):\n%s", diff)

@@ -219,9 +219,10 @@ func ctlInPod(ctx context.Context, p *cli.Plugin, name, memberName string, args 
 	fmt.Fprintf(p.Err, "running etcdctl in Pod %s\n", pod.Name)
 	status, err := p.Source.Exec(ctx, pod, member.EtcdContainer, append(command, args...), nil, p.Out, p.Err)
 	if err == nil && status != 0 {
-		if permissions.HasAuthentication(cluster) {
+		hasRights := member.MountsClientCertificate(pod) && permissions.ClientHasAllPermissions(cluster)
+		if permissions.HasAuthentication(cluster) && !hasRights {
 			// Not added here: Kubernetes writes the arguments of a command into its audit log.
-			fmt.Fprintf(p.Err, "With authentication enabled, etcdctl in a Pod has no permissions. Install etcdctl "+
+			fmt.Fprintf(p.Err, "With authentication enabled, etcdctl in this Pod has no permissions. Install etcdctl "+
 				"locally, or add --user=root:PASSWORD from Secret %s. If you created root yourself, use your own password.\n",
 				jobs.RootUserName(name))
 		}

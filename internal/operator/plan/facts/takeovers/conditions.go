@@ -58,7 +58,7 @@ func TrialCopyOutdated(c *state.Cluster, r *state.Reseed) bool {
 // Invariant: a takeover neither turns off the authentication of a source, nor locks out the clients of a source that
 // has none.
 func WhySourceUnsuitable(c *state.Cluster, source podresult.SourceReport) (why string, do reasons.Action) {
-	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
+	unset := permissions.AuthenticationUnset(c.Object)
 	var hidden []string
 	for _, m := range source.Members {
 		if m.URL == "" {

@@ -1,5 +1,5 @@
-// Package authentication reports how etcd's authentication differs from the spec. Package controllers/access applies
-// the changes.
+// Package authentication reports how etcd's authentication differs from the spec, and restarts members to end withdrawn
+// users' watches. Package controllers/access applies the changes to etcd's users.
 package authentication
 
 import (
@@ -21,6 +21,9 @@ func AwaitSpec(w *planner.Planner) {
 	if failure := c.Authentication.Failure; failure != "" {
 		w.Report(reasons.UsersNotWritten.With(failure))
 	}
+	if c.Authentication.Hold.Cause != nil {
+		w.Report(c.Authentication.Hold)
+	}
 	reportAuthenticationBypassBug(w)
 	p := authenticationProblem(c)
 	if p.Cause != nil {
@@ -38,16 +41,18 @@ func AwaitSpec(w *planner.Planner) {
 
 // authenticationProblem says how authentication differs from the spec. It returns the zero Problem if they match.
 func authenticationProblem(c *state.Cluster) reasons.Problem {
-	switch a, wanted := c.Authentication, permissions.WantsAuthentication(c.Object); {
+	a := c.Authentication
+	byDefault := permissions.DefaultsToAuthentication(c.Object) && a.Hold.Cause == nil
+	switch {
 	case a.Problem.Message != "":
 		return a.Problem
 	case c.Etcd.ClientsLockedOut:
 		return clientsLockedOutProblem(c)
 	case a.Enabled && a.ClusterID != metadata.FormatID(c.Etcd.ClusterID):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "the users are being created in the new cluster")
-	case wanted && !a.Enabled:
+	case !a.Enabled && (byDefault || permissions.RequiresAuthentication(c.Object)):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being enabled")
-	case !wanted && a.Enabled:
+	case a.Enabled && !permissions.AcceptsAuthentication(c.Object):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being disabled")
 	case a.Enabled && a.Outdated:
 		// Invariant: once the cluster is Ready for a generation of the spec, all access that this generation withdraws is
