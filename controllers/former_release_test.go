@@ -68,7 +68,7 @@ func TestFormerRelease_ClustersAreLeftUnchanged(t *testing.T) {
 }
 
 // requireOnlyRecords fails if anything but the status was written, except for newer PVC annotations, the label that
-// is removed from PVCs and the latch, and the new Services for stable peer addresses.
+// is removed from PVCs and the latch, the CAs' second owner, and the new Services for stable peer addresses.
 func (r *recorded) requireOnlyRecords() {
 	r.t.Helper()
 	widened := false
@@ -76,13 +76,15 @@ func (r *recorded) requireOnlyRecords() {
 		for _, wrote := range r.api.Writes {
 			unlabelled := kind == "PersistentVolumeClaim" || strings.HasSuffix(wrote, "-latch")
 			added := strings.HasPrefix(wrote, "create Service ") && strings.HasSuffix(wrote, "-peer")
+			ca := kind == "Secret" && strings.HasSuffix(wrote, "-ca")
 			if kind == "PodDisruptionBudget" && !widened && strings.HasPrefix(wrote, "patch "+kind) {
 				widened = true // once, so that it also selects a voter that is leaving
-			} else if strings.Contains(wrote, " "+kind+" ") && !unlabelled && !added {
+			} else if strings.Contains(wrote, " "+kind+" ") && !unlabelled && !added && !ca {
 				r.t.Errorf("unexpected write: %s", wrote)
 			}
 		}
 	}
+	r.requireCAsOnlyGainOwner()
 	var pvcs corev1.PersistentVolumeClaimList
 	if err := r.api.List(r.t.Context(), &pvcs); err != nil {
 		r.t.Fatal(err)
@@ -98,6 +100,23 @@ func (r *recorded) requireOnlyRecords() {
 	}
 }
 
+func (r *recorded) requireCAsOnlyGainOwner() {
+	r.t.Helper()
+	for _, before := range r.cas {
+		var now corev1.Secret
+		if err := r.api.Get(r.t.Context(), client.ObjectKeyFromObject(before), &now); err != nil {
+			r.t.Fatal(err)
+		}
+		if owners := now.OwnerReferences; len(owners) != 2 || owners[1].Name != metadata.LatchName(r.key.Name) {
+			r.t.Fatalf("Secret %s has the owners %v, want the latch as the second", now.Name, owners)
+		}
+		now.TypeMeta, now.ResourceVersion, now.OwnerReferences = before.TypeMeta, before.ResourceVersion, now.OwnerReferences[:1]
+		if diff := cmp.Diff(before, &now, cmpopts.EquateEmpty()); diff != "" {
+			r.t.Errorf("Secret %s has changed (-before +now):\n%s", now.Name, diff)
+		}
+	}
+}
+
 // recorded is a Kubernetes with the recorded objects, and healthy members.
 type recorded struct {
 	t          *testing.T
@@ -107,6 +126,7 @@ type recorded struct {
 	prober     observetest.Prober
 	pods       []corev1.Pod
 	claims     map[string]*corev1.PersistentVolumeClaim
+	cas        []*corev1.Secret
 	served     map[string]string // fingerprints of the certificates that are served, by port
 	leader     uint64
 	written    uint64        // raft entries; clients write enough between reconciles for a raft snapshot
@@ -120,6 +140,9 @@ func newRecorded(t *testing.T, dir string) *recorded {
 	var latest time.Time
 	var objects []client.Object
 	for _, obj := range load(t, dir) {
+		if s, is := obj.(*corev1.Secret); is && s.Labels[metadata.ComponentLabel] == metadata.ComponentCA {
+			r.cas = append(r.cas, s.DeepCopy())
+		}
 		switch o := obj.(type) {
 		case *v1alpha1.EtcdCluster:
 			r.key = client.ObjectKeyFromObject(o)

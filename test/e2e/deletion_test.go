@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -70,7 +71,7 @@ func TestDeletion_RecreatedClusterResumesOrStartsEmpty(t *testing.T) {
 			t.Parallel()
 			c := newWorld(t).create("demo", spec(3, reclaim(policy)))
 			before := c.ready()
-			d := c.fill()
+			d, ca := c.fill(), c.secret("demo-client-tls").Data["ca.crt"]
 			c.delete()
 			c.eventually("recreating the cluster immediately", settle, func(ctx context.Context) string {
 				err := c.Client.Create(ctx, &v1alpha1.EtcdCluster{
@@ -85,6 +86,9 @@ func TestDeletion_RecreatedClusterResumesOrStartsEmpty(t *testing.T) {
 			resumed := ptr.Deref(after.Status.ClusterID, "") == ptr.Deref(before.Status.ClusterID, "")
 			if want := policy == v1alpha1.ReclaimRetain; resumed != want {
 				c.broken("the old cluster ID is kept: %t, want %t with reclaimPolicy %s", resumed, want, policy)
+			}
+			if trusted := bytes.Contains(c.secret("demo-client-tls").Data["ca.crt"], ca); trusted != resumed {
+				c.broken("the former CA is trusted: %t, want %t", trusted, resumed)
 			}
 			if resumed {
 				c.holds(d)
@@ -159,7 +163,7 @@ func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 	}
 }
 
-// The data still has the former user, but no certificate from the new CAs belongs to it.
+// The former user still has a certificate that the members accept, so authentication stays on until the CAs change.
 func TestDeletion_RecreatedWithoutAuthentication(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -167,11 +171,14 @@ func TestDeletion_RecreatedWithoutAuthentication(t *testing.T) {
 	c.ready()
 	w.createUser("app", c, may(v1alpha1.AccessReadWrite, "/app/"))
 	w.application("app", c).isLimitedTo("/app/")
-	written := c.fill()
+	former, written := w.application("app", c).copied(c), c.fill()
 	c.delete()
 	w.kubectl("delete", "etcduser", "app")
 	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 1, "ConfigMap": 1})
-	c.createAgain(spec(1))
+	c.createAgain(spec(1, permits(w.namespace), authentication(v1alpha1.AuthenticationDisabled)))
+	c.asksFor(v1alpha1.ReasonAuthChangeRefused)
+	former.cannotRead("/other/")
+	c.edit(withTLS(caRotation("once"), clientGrace(0)))
 	c.ready()
 	c.holds(written)
 }

@@ -191,12 +191,13 @@ func (w *world) deleteCluster(how string) bool {
 	return true
 }
 
-// disown removes the owner references from all objects, as the garbage collector does for an orphaning deletion.
+// disown removes the references to the owner from all objects, as the garbage collector does for an orphaning deletion.
 func (w *world) disown(owner types.UID) {
 	for _, obj := range sorted(w.store.objects, "") {
 		if ref := metav1.GetControllerOf(obj); ref != nil && ref.UID == owner {
 			free := clone(obj)
-			free.SetOwnerReferences(nil)
+			free.SetOwnerReferences(slices.DeleteFunc(free.GetOwnerReferences(),
+				func(r metav1.OwnerReference) bool { return r.UID == owner }))
 			w.store.put(free)
 		}
 	}

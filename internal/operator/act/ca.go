@@ -54,6 +54,7 @@ func writeCASecret(ctx context.Context, w *writer, c *state.Cluster, s steps.Set
 	if err != nil {
 		return fmt.Errorf("the %s CA: %w", s.Side, err)
 	}
+	desired.OwnerReferences = append(desired.OwnerReferences, missingCAOwners(c, desired)...)
 	return w.putSecret(ctx, seen, desired)
 }
 

@@ -129,7 +129,7 @@ func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.C
 	case whyForeignOrTerminating(c, s) != "":
 		return state.CAState{
 			Exists: true, Problem: whyForeignOrTerminating(c, s),
-			Foreign: hasOtherController(c, s), Terminating: s.DeletionTimestamp != nil,
+			Foreign: hasOtherController(c, s), Terminating: isBeingDeleted(c, s),
 		}
 	case err != nil:
 		return state.CAState{Exists: true, Problem: err.Error()}
@@ -143,11 +143,20 @@ func whyForeignOrTerminating(c *state.Cluster, obj client.Object) string {
 	switch {
 	case hasOtherController(c, obj):
 		return certs.BelongsToOther
-	case obj.GetDeletionTimestamp() != nil:
+	case isBeingDeleted(c, obj):
 		return certs.BeingDeleted
 	default:
 		return ""
 	}
+}
+
+// isBeingDeleted also covers a CA whose last owner is the bootstrap record (the latch) of deleted data. The garbage
+// collector may take a moment to delete it.
+// Invariant: a cluster that starts over issues no certificate from its predecessor's CAs.
+func isBeingDeleted(c *state.Cluster, obj client.Object) bool {
+	owners := obj.GetOwnerReferences()
+	onlyLatch := len(owners) == 1 && owners[0].Name == metadata.LatchName(c.Object.Name)
+	return obj.GetDeletionTimestamp() != nil || (onlyLatch && (c.Latch == nil || c.Latch.UID != owners[0].UID))
 }
 
 func hasOtherController(c *state.Cluster, obj client.Object) bool {
