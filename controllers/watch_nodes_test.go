@@ -58,3 +58,12 @@ func TestNodeChanged_IgnoresInitialList(t *testing.T) {
 		}
 	}
 }
+
+func TestStripPV_KeepsAgeAndHandle(t *testing.T) {
+	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(time.Unix(1e9, 0))}}
+	pv.Spec.CSI = &corev1.CSIPersistentVolumeSource{VolumeHandle: "vol-1"}
+	slim, err := stripPV(pv)
+	if diff := cmp.Diff(any(pv), slim); err != nil || diff != "" {
+		t.Errorf("got the error %v, and (-full +cached):\n%s", err, diff)
+	}
+}

@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,8 +20,41 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// A pipeline recreates a lost cluster without data. The restore that the status prints brings the data back, and is
-// refused when it is still in the manifest at the next disaster.
+// A lost cluster and its EtcdArchive are applied again, in the order of the samples. The user first takes the data, and
+// after the next loss gives it up.
+func TestHistories_NewClusterAsksAboutItsBackups(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	volume, manifest := w.archiveVolume(), spec(1, reclaim(v1alpha1.ReclaimDelete))
+	c := w.create("demo", manifest)
+	w.archive("demo", volume, nil)
+	c.ready()
+	kept := c.fill()
+	w.archived("demo")
+	loseAndAnswer := func(source string) {
+		c.loseWithArchive()
+		c.createAgain(manifest)
+		w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
+			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
+			Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
+		}))
+		c.asksFor(reasons.RetainedData.Reason)
+		loss := c.proposes("archive/demo")
+		if _, err := w.tryKubectl("get", "service", "demo-client"); err == nil {
+			c.broken("the cluster has a client Service before the user has chosen")
+		}
+		chosen := slices.IndexFunc(loss.Sources, func(s v1alpha1.RecoverySource) bool { return s.Name == source })
+		c.consent(*loss.Sources[chosen].ID)
+		c.ready()
+	}
+	loseAndAnswer("archive/demo")
+	c.holds(kept)
+	loseAndAnswer("empty")
+	c.empty(kept)
+}
+
+// A pipeline recreates a lost cluster without data, and its EtcdArchive only afterward. The restore that the status
+// prints brings the data back, and is refused when it is still in the manifest at the next disaster.
 func TestHistories_EmptyClusterReportedAndRestoredOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -34,6 +68,7 @@ func TestHistories_EmptyClusterReportedAndRestoredOnce(t *testing.T) {
 
 	c.loseWithArchive()
 	c.createAgain(manifest)
+	c.ready()
 	w.archive("demo", volume, nil)
 	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, reasons.StartedEmpty.Reason)
 	c.ready()

@@ -127,8 +127,17 @@ func TestRecovery_RetainedVolumesByTheManual(t *testing.T) {
 	c.must(err)
 	recipe := blocks[slices.IndexFunc(blocks, func(b manual.Block) bool { return strings.Contains(b.Text, "$phase == Released") })]
 	recipe.Text = strings.Replace(recipe.Text, "namespace=shop", "namespace="+c.namespace, 1)
-	c.runBlock(recipe)
 	c.createAgain(spec(3, unpinned))
+	if why := lacking(c.asksFor("RetainedData"), []string{"PersistentVolume", "bind the volumes"}); why != "" {
+		t.Error(why)
+	}
+	c.runBlock(recipe)
+	c.await("waiting until all volumes are read", func(obj *v1alpha1.EtcdCluster) string {
+		if loss := obj.Status.QuorumLoss; loss == nil || len(loss.Sources) != 4 || loss.Sources[2].Revision == nil {
+			return framework.ShortStatus(obj)
+		}
+		return ""
+	})
 	loss := c.proposes("demo-")
 	if len(loss.Sources) != 4 || !strings.HasPrefix(*loss.Sources[0].Checked, "verified against demo-") {
 		t.Errorf("the best of %d sources is %s, want three volumes that confirm each other", len(loss.Sources), *loss.Sources[0].Checked)

@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +19,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/manual"
 )
 
 func TestTools_RestoredVolumesContinueAfterOneConsent(t *testing.T) {
@@ -72,6 +75,41 @@ func TestTools_MinorityOnRestoredVolumesReplaced(t *testing.T) {
 	c.onlyReplaced(ids, member)
 	c.sameCluster(before)
 	c.holds(kept)
+}
+
+// A team's own runbook runs etcdutl on each volume, which gives all members another cluster ID.
+func TestTools_RestoredByHand(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3, version(releases.Etcd36)))
+	c.localOnly()
+	c.ready()
+	kept, file := c.fill(), filepath.Join(t.TempDir(), "old.db")
+	c.runBlock(manual.Block{Page: "the test", Text: "kubectl quorate backup demo --to " + file})
+	var peers, commands []string
+	for _, name := range c.others("") {
+		pod := c.pod(name)
+		url := pod.Annotations[metadata.AnnotationPeerURL]
+		peers = append(peers, name+"="+url)
+		commands = append(commands, fmt.Sprintf(`(cd %s && mv data lost && etcdutl snapshot restore %s --data-dir=data `+
+			`--name=%s --initial-advertise-peer-urls=%s --initial-cluster="$peers" && chown -R --reference=lost data)`,
+			c.pathOf(pod), file, name, url))
+	}
+	c.hibernate(true)
+	c.asleep()
+	c.runBlock(manual.Block{Page: "the test", Text: "peers=" + strings.Join(peers, ",") + "\n" + strings.Join(commands, "\n")})
+	c.hibernate(false)
+	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionUnknown, v1alpha1.ReasonWrongClusterID)
+	c.asksFor(v1alpha1.ReasonWrongClusterID)
+	t.Log(c.pluginSays(c.plugin(), []string{"status", "demo"}, "may be serving it"))
+	c.etcdctl("demo-0", "put", "later", "write")
+
+	c.runBlock(manual.Block{Page: "the status", Text: "kubectl quorate backup demo --to current.db\n" +
+		"kubectl quorate restore demo --in-place --leased-keys restore --file current.db --yes"})
+	c.ready()
+	c.holds(kept)
+	if got := c.etcdctl("demo-0", "get", "later"); !strings.Contains(got, "write") {
+		c.broken("the write after the restore by hand is lost: %s", got)
+	}
 }
 
 // rebind brings the members' data back on PersistentVolumes with other names, as Velero does.

@@ -39,6 +39,9 @@ func commonActions(w *world) []action {
 		{"the EtcdCluster is deleted and created again", 1, sameUsers | noRestores | notTakingOver, func(r *draws) {
 			how := pick(r, "how", []string{background, orphan})
 			if ephemeral := w.ephemeral(); w.deleteCluster(how) {
+				if w.formed == 0 { // the data is deleted too
+					w.deleteBackups()
+				}
 				create(w, size(r), ephemeral)
 			}
 		}},

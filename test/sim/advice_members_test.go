@@ -378,6 +378,20 @@ func TestAdvice_DataOfAnotherCluster(t *testing.T) {
 	})
 }
 
+func TestAdvice_MajorityRestoredByHand(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.dataLost = true // the invariants do not know the other cluster
+	w.kube.diskOf(w.pod("demo-0")).dir = w.dataWith(archived(2), defaultVersion).Clone()
+	w.deletePods("demo-0")
+	w.follow(advice.Follows(t, reasons.RestoreOriginalOrKeepData), func(string) {
+		if got := w.conditionReason(v1alpha1.ConditionAvailable); got != v1alpha1.ReasonWrongClusterID {
+			t.Errorf("Available has the reason %s", got)
+		}
+		w.askRestore(2, withConsent)
+	})
+	w.checkHolds(archived(2))
+}
+
 func TestAdvice_UnknownAlarm(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.etcd.SetAlarms(w.formed, etcd.Alarm{Type: "NEW"})

@@ -24,6 +24,7 @@ func disasterActions(w *world) []action {
 			atRest(w, func(r *draws, w *world) {
 				replicas := *w.cluster().Spec.Replicas
 				w.restores.latest = number[int64](r, "the archive grows to", w.restores.latest, newestRevision)
+				w.deleteBackups() // the manifest has an archive of its own
 				w.destroy(flip(r, "the records of restores survive"))
 				applyManifest(r, w, replicas)
 			})},

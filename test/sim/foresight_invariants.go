@@ -126,8 +126,7 @@ func wantedVoters(c *v1alpha1.EtcdCluster) int { return int(ptr.Deref(c.Spec.Rep
 // runsOnCopy reports whether the member's PVC is bound to another PersistentVolume than it recorded.
 func (w *world) runsOnCopy(id uint64) bool {
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-		recorded := pvc.Annotations[metadata.AnnotationVolumeName]
-		if memberOf(pvc) == id && recorded != "" && recorded != pvc.Spec.VolumeName {
+		if memberOf(pvc) == id && w.isRebound(pvc) {
 			return true
 		}
 	}

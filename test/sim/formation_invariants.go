@@ -46,6 +46,9 @@ func (w *world) checkLatchUpdate(cm *corev1.ConfigMap) {
 	w.checkMove(live, cm)
 	w.checkOneBootstrap(live.UID, before)
 	w.checkOneBootstrap(live.UID, after)
+	if after.Generation > before.Generation && !before.Formed && len(w.etcd.AcknowledgedWrites(before.ClusterID)) > 0 {
+		w.fail("the bootstrap begins again, although cluster %x has acknowledged a write", before.ClusterID)
+	}
 	if after.Formed && !before.Formed {
 		w.checkFormation(after)
 	}

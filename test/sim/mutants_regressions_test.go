@@ -102,7 +102,7 @@ func regressionMutants() []mutant {
 		{
 			name: "keep an orphaned inspection", themes: "volumes,edits",
 			breaks: "the cluster converges",
-			edits:  []mutation{{planDir + "rules/recovery/recovery.go", "i.Orphaned", "i.Orphaned && !MUTANT"}},
+			edits:  []mutation{{planDir + "procedures/inspect.go", "i.Orphaned", "i.Orphaned && !MUTANT"}},
 		},
 		{
 			name: "start a member of the lost cluster on a stale cache", themes: "recovery",

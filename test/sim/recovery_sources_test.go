@@ -268,6 +268,6 @@ func sourceMutants() []mutant {
 		broken("go on to the next source without consent", "a consent does not carry over to another source",
 			mutation{planDir + "rules/reseed/consent.go", "case !agreed:", "case !agreed && !MUTANT:"}),
 		broken("start empty beside retained volumes", "no cluster starts empty next to a PVC with a member's name",
-			mutation{planDir + "rules/recovery/recovery.go", "if w.Cluster.WouldIgnoreRetainedPVCs() {", "if w.Cluster.WouldIgnoreRetainedPVCs() && !MUTANT {"}),
+			mutation{planDir + "rules/recovery/recovery.go", "if quorumloss.WouldIgnoreEarlierData(w.Cluster) {", "if quorumloss.WouldIgnoreEarlierData(w.Cluster) && !MUTANT {"}),
 	}
 }

@@ -13,11 +13,13 @@ import (
 // onRebound reports whether the Pod's PVC is bound to another PersistentVolume than it records.
 func (w *world) onRebound(pod *corev1.Pod) bool {
 	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
-	if !exists {
-		return false
-	}
-	recorded := pvc.Annotations[metadata.AnnotationVolumeName]
-	return recorded != "" && recorded != pvc.Spec.VolumeName
+	return exists && w.isRebound(pvc)
+}
+
+// isRebound reports whether the PVC has another PersistentVolume than it records, or a copy under the recorded name.
+func (w *world) isRebound(pvc *corev1.PersistentVolumeClaim) bool {
+	recorded, d := pvc.Annotations[metadata.AnnotationVolumeName], w.kube.disks[pvc.Spec.VolumeName]
+	return (recorded != "" && recorded != pvc.Spec.VolumeName) || (d != nil && d.namesake)
 }
 
 // agreedToCopies reports whether the spec has an unused consent to the loss that the status shows.

@@ -69,6 +69,15 @@ var (
 		"(docs/runbooks/quorum-lost.md#get-writes-that-were-given-up), then remove spec.recovery")
 	AcceptPlan = action("To continue from the best source, review and accept the plan in status.quorumLoss: kubectl " +
 		"quorate recover %s -n %s")
+	RecoverOrStartEmpty = action("To continue from the backups, review the plan: kubectl quorate recover %[1]s " +
+		"-n %[2]s. To start without them, add --source empty. To restore them now and after every such loss, set " +
+		"spec.restore to {from: {archiveName: %[3]s}, ifEmpty: Start}")
+	BindReleasedVolumes = action("To continue from that data, bind the volumes to PVCs again " +
+		"(docs/operate/delete-and-resume.md#recover-retained-persistentvolumes). To start without it, run kubectl " +
+		"quorate recover %s -n %s, and add --source empty or another source of the plan")
+	RestoreOriginalOrKeepData = action("%[1]s. To keep the data that the members serve now instead, stop the clients, " +
+		"save it with kubectl quorate backup %[2]s -n %[3]s, and restore that file: kubectl quorate restore %[2]s -n " +
+		"%[3]s --in-place --leased-keys restore --file FILE")
 	BringBackOrApprove = action("Bring one of them back, or approve the plan in status.quorumLoss with " +
 		"spec.recovery.quorumLossID: %s%s")
 	ReviewOtherLoss = action("spec.recovery.quorumLossID is %s, but this loss is %s: review status.quorumLoss before " +

@@ -224,6 +224,10 @@ type Volume struct {
 	// names. They differ when a backup tool has recreated the PVC.
 	PersistentVolume         string
 	RecordedPersistentVolume string
+	// Handle is the CSI driver's ID of the disk behind PersistentVolume; empty if there is none, or it is not known.
+	// RecordedHandle is the one that the PVC's annotation names. They differ for a copy that kept the original's name.
+	Handle         string
+	RecordedHandle string
 	// CopiedFrom is the namespace for which the PVC was created; empty if that is its own.
 	CopiedFrom string
 	// Node is where the member's last Pod ran, and NodeDrain is what was known about that node when it was last ready.
@@ -282,9 +286,12 @@ type NodeDrain struct {
 
 // IsReboundToOtherPV reports whether the PVC is no longer bound to the PersistentVolume that it recorded, so its data
 // may be an older copy. A PVC that is restored from a snapshot is not bound at all until a Pod uses it. One from
-// another namespace counts too, whatever it is bound to.
+// another namespace counts too, whatever it is bound to. UIDs prove nothing, because a disk can get a new
+// PersistentVolume and keep its data.
 func (v Volume) IsReboundToOtherPV() bool {
-	return v.CopiedFrom != "" || (v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume)
+	otherName := v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume
+	otherDisk := v.RecordedHandle != "" && v.Handle != "" && v.RecordedHandle != v.Handle
+	return v.CopiedFrom != "" || otherName || otherDisk
 }
 
 // NeverBound reports whether the PVC has never had a PersistentVolume, and so holds no data.

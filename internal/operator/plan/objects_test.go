@@ -92,6 +92,12 @@ func TestObjects_Placement(t *testing.T) {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Node = "node-9" }),
 			ensures: []steps.Step{place(pv, "node-9")},
 		},
+		"gets the disk's handle, which earlier releases did not record": {
+			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Handle = "vol-1" }),
+			ensures: []steps.Step{steps.RecordPlacement{
+				Volume: volume(statetest.Formed(3), 1), PersistentVolume: pv, Handle: "vol-1", Node: "node-1",
+			}},
+		},
 		"is not recorded before the PVC is bound": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.RecordedPersistentVolume, m.Volume.PersistentVolume, m.Volume.Node = "", "", ""

@@ -71,6 +71,8 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 		return "no member runs until the source is taken over"
 	case q.Voters == 0:
 		return "no member has started yet"
+	case conditionsOf(obj)[v1alpha1.ConditionAvailable].Reason == v1alpha1.ReasonWrongClusterID:
+		return "the members have another cluster's data, and may be serving it"
 	case c.State == Unknown:
 		return fmt.Sprintf("the operator can reach %d of %d members", q.Healthy, q.Voters)
 	case c.MayFail():

@@ -70,6 +70,13 @@ func TestVolumeRoundTrip(t *testing.T) {
 			},
 			func(v *state.Volume) { v.PersistentVolume, v.RecordedPersistentVolume, v.Node = "pv-2", "pv-1", "a" },
 		},
+		"the first disk stays recorded, under the stored name": {
+			func(p *corev1.PersistentVolumeClaim) {
+				p.Annotations["quorate.dev/volume-handle"] = "vol-1"
+				RecordHandle(p, "vol-2")
+			},
+			func(v *state.Volume) { v.RecordedHandle = "vol-1" },
+		},
 		"about to run another version": {
 			func(p *corev1.PersistentVolumeClaim) { RecordVersion(p, "3.6.17") },
 			func(v *state.Volume) { v.Version = "3.6.17" },

@@ -28,7 +28,7 @@ func Examine(c *state.Cluster) Examination {
 		return Examination{Loss: new(UninspectedLoss(c))}
 	}
 	left, suspected := remainingMembers(c)
-	if !suspected && !c.WouldIgnoreRetainedPVCs() && !e.hasLongBeenLeaderless(c, left) {
+	if !suspected && !WouldIgnoreEarlierData(c) && !e.hasLongBeenLeaderless(c, left) {
 		return e
 	}
 	if len(c.Leftovers.Foreign) > 0 {
