@@ -30,37 +30,32 @@ archives:
 
 func TestClusterChart_ProtectedClusterOutlivesItsRelease(t *testing.T) {
 	t.Parallel()
-	protectedClusterOutlivesItsRelease(t, helmRelease{
-		variable: "QUORATE_HELM", atomic: "--rollback-on-failure", failsRename: true,
-	})
+	protectedClusterOutlivesItsRelease(t, 4, "QUORATE_HELM")
 }
 
-// helmRelease is how a major version of Helm differs.
-type helmRelease struct {
-	// variable has the path of the program. atomic and takeOwnership are flags.
-	variable, atomic, takeOwnership string
-	// failsRename means that an upgrade fails if it cannot delete an object.
-	failsRename bool
-}
-
-// protectedClusterOutlivesItsRelease pins what Helm does with the policy Keep, which it does not document.
-func protectedClusterOutlivesItsRelease(t *testing.T, h helmRelease) {
-	if os.Getenv(h.variable) == "" {
-		t.Fatal(h.variable + " must be the path of Helm: run this test with make e2e-full or make e2e-sources")
+// protectedClusterOutlivesItsRelease pins what Helm does with the policy Keep, which it does not document. The
+// variable has the path of that major version.
+func protectedClusterOutlivesItsRelease(t *testing.T, major int, variable string) {
+	if os.Getenv(variable) == "" {
+		t.Fatal(variable + " must be the path of Helm: run this test with make e2e-full or make e2e-sources")
 	}
 	w := newWorld(t)
 	w.archiveVolume()
 	values := filepath.Join(t.TempDir(), "values.yaml")
 	w.must(os.WriteFile(values, []byte(protectedValues), 0o600))
-	helm, sh := `"$`+h.variable+`" -n `+w.namespace, shell{w, w.Kubeconfig()}
-	install := fmt.Sprintf("%s upgrade --install shop %q -f %q %s", helm, filepath.Join(w.Root, "charts/etcd-cluster"), values,
-		h.takeOwnership)
+	helm, sh := `"$`+variable+`" -n `+w.namespace, shell{w, w.Kubeconfig()}
+	install := fmt.Sprintf("%s upgrade --install shop %q -f %q", helm, filepath.Join(w.Root, "charts/etcd-cluster"), values)
 	c := &cluster{world: w, key: types.NamespacedName{Namespace: w.namespace, Name: "demo"}}
 	c.members = w.Members(c.key)
 	t.Cleanup(c.members.Close)
 
 	const withUser = " --set users.app.spec.allRights=true"
-	sh.run("! "+install+withUser+" --timeout=10s "+h.atomic, "has been uninstalled")
+	if major == 3 { // it does not wait for custom resources, so the installation succeeds
+		install += " --take-ownership"
+		sh.run(install + withUser + " && " + helm + " uninstall shop")
+	} else {
+		sh.run("! "+install+withUser+" --rollback-on-failure --timeout=10s", "has been uninstalled")
+	}
 	w.chartObjectsAre("demo demo-a")
 	identity, err := age.GenerateX25519Identity()
 	w.must(err)
@@ -89,7 +84,7 @@ func protectedClusterOutlivesItsRelease(t *testing.T, h helmRelease) {
 	w.chartObjectsAre("")
 
 	sh.run(install)
-	if rename := install + " --set fullnameOverride=renamed"; h.failsRename {
+	if rename := install + " --set fullnameOverride=renamed"; major > 3 {
 		sh.run("! "+rename, "deletionProtection")
 	} else {
 		sh.run(rename)

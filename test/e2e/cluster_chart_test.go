@@ -72,7 +72,5 @@ grep -q "would start empty" output && kubectl -n "$ns" get statefulset shop-etcd
 
 func TestSources_ProtectedClusterOutlivesItsHelm3Release(t *testing.T) {
 	t.Parallel()
-	protectedClusterOutlivesItsRelease(t, helmRelease{
-		variable: "QUORATE_HELM3", atomic: "--atomic", takeOwnership: "--take-ownership",
-	})
+	protectedClusterOutlivesItsRelease(t, 3, "QUORATE_HELM3")
 }
