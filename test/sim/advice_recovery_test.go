@@ -276,7 +276,9 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.askRestore(1, undecided)
 		w.follow(advice.Follows(t, reasons.ChooseLeasedKeys), func(text string) {
-			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.LeasedKeys = new(v1alpha1.LeasedKeys(w.named(text, "leasedKeys to "))) })
+			w.editRestore(func(r *v1alpha1.RestoreSpec) {
+				r.LeasedKeys = new(v1alpha1.LeasedKeys(w.named(text, "leasedKeys to ")))
+			})
 		})
 		w.checkHolds(archived(1))
 	})

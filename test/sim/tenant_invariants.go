@@ -266,10 +266,7 @@ func (w *world) rotating() bool { return w.rotations > 0 && w.unsettled() != "" 
 func (w *world) checkTenantsAtRest() {
 	c, s, granted, members := w.cluster(), w.tenants.users(w.formed), w.granted(), w.runningMembers()
 	status := ptr.Deref(c.Status.Users, v1alpha1.UsersStatus{})
-	staysOn := s.Enabled && permissions.AcceptsAuthentication(c)
-	if (s.Enabled != permissions.WantsAuthentication(c) && !staysOn) || s.Enabled != permissions.HasAuthentication(c) {
-		w.fail("authentication is enabled: %t, unlike in the spec or the status", s.Enabled)
-	}
+	w.checkAuthenticationAtRest()
 	bypass := w.firstVersion == bypassable
 	warned := bypass
 	for name := range s.Users { // the default release does not enforce prefixes
@@ -291,6 +288,14 @@ func (w *world) checkTenantsAtRest() {
 	}
 	w.checkWithdrawnAreListed(status.Withdrawn, granted)
 	w.checkWatchesAreNamed()
+}
+
+func (w *world) checkAuthenticationAtRest() {
+	c, s := w.cluster(), w.tenants.users(w.formed)
+	staysOn := s.Enabled && permissions.AcceptsAuthentication(c)
+	if (s.Enabled != permissions.WantsAuthentication(c) && !staysOn) || s.Enabled != permissions.HasAuthentication(c) {
+		w.fail("authentication is enabled: %t, unlike in the spec or the status", s.Enabled)
+	}
 }
 
 func (w *world) checkWithdrawnAreListed(withdrawn []v1alpha1.UserNotice, granted map[string]permitted) {
