@@ -61,8 +61,6 @@ annotations:
         name: demo
       spec:
         replicas: 3
-        etcd:
-          autoCompaction: {mode: Periodic, retention: 1h}
     - apiVersion: quorate.dev/v1alpha1
       kind: EtcdArchive
       metadata:

@@ -39,8 +39,9 @@ func podsOf(o objects) []*corev1.Pod {
 	return pods
 }
 
-// essence strips names, the way that the initial cluster is passed to etcd, the host alias, and the check of the
-// namespace, whose cost counts against the operator.
+// essence strips names, the way that the initial cluster is passed to etcd, and the host alias. It also strips what
+// only the operator has, and whose cost counts against it: the check of the namespace, the default spread, and the
+// certificate for etcdctl.
 func essence(pod *corev1.Pod) corev1.PodSpec {
 	spec := pod.Spec.DeepCopy()
 	spec.Volumes[0].PersistentVolumeClaim.ClaimName = ""
@@ -61,8 +62,10 @@ func essence(pod *corev1.Pod) corev1.PodSpec {
 		p.HTTPGet.Scheme = ""
 	}
 	c.Env = nil
-	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name == "namespace" })
-	c.VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == "namespace" })
+	spec.TopologySpreadConstraints = nil
+	extra := func(name string) bool { return name == "namespace" || name == "client-tls" }
+	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return extra(v.Name) })
+	c.VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return extra(m.Name) })
 	for i, arg := range c.Args {
 		name, _, _ := strings.Cut(arg, "=")
 		switch name {
