@@ -118,6 +118,20 @@ func TestUpgradeWindow(t *testing.T) {
 	}
 }
 
+// With such a count, the operator has the members save raft snapshots as it does before an upgrade.
+func TestUpgradeWindow_HighSnapshotCount(t *testing.T) {
+	w := atRestWith(t, 3, release(beforeWindow), upgradesInWindow, func(s *v1alpha1.EtcdClusterSpec) {
+		s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(100_000))}
+	})
+	scale(w.world, 5)
+	w.rest()
+	w.edit(release("3.6.18"))
+	w.steps(40)
+	if got := w.memberReleases(); got != beforeWindow || w.failed() {
+		t.Errorf("the members run %s before the window: %v", got, w.failures)
+	}
+}
+
 func TestUpgradeWindow_RefusalDoesNotWait(t *testing.T) {
 	w := atRestWith(t, 3, release("3.5.35"), upgradesInWindow)
 	w.edit(release("3.7.5"))

@@ -23,7 +23,11 @@ func RequiresAuthentication(c *v1alpha1.EtcdCluster) bool {
 // ExceptionToDefault names the setting with which the cluster may have clients that etcd cannot tell apart, so that it
 // gets no authentication by default. It is empty if there is none.
 func ExceptionToDefault(c *v1alpha1.EtcdCluster) string {
-	switch bypass := BypassIn(c); {
+	bypass := BypassIn(c)
+	if HasAuthentication(c) {
+		bypass = bypassInMembers(c) // a version that the operator refuses must not turn authentication off
+	}
+	switch {
 	case metadata.TLSMode(c) != v1alpha1.TLSManaged:
 		return "tls.mode " + string(metadata.TLSMode(c))
 	case metadata.HasGateway(c):

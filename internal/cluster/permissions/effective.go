@@ -1,6 +1,7 @@
 package permissions
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -154,7 +155,11 @@ func BypassAmong(versions ...string) *Bypass {
 
 // BypassIn returns a known bypass in the release that the spec asks for or in one that a member runs, or nil.
 func BypassIn(c *v1alpha1.EtcdCluster) *Bypass {
-	versions := []string{ptr.Deref(c.Spec.Version, ""), ptr.Deref(c.Status.Version, "")}
+	return cmp.Or(BypassAmong(ptr.Deref(c.Spec.Version, "")), bypassInMembers(c))
+}
+
+func bypassInMembers(c *v1alpha1.EtcdCluster) *Bypass {
+	versions := []string{ptr.Deref(c.Status.Version, "")}
 	for _, m := range c.Status.Members {
 		versions = append(versions, ptr.Deref(m.Version, ""))
 	}

@@ -96,3 +96,15 @@ func TestLacks_PrefixAddsNoEntry(t *testing.T) {
 		t.Errorf("%s means %q", advice, entries)
 	}
 }
+
+func TestExceptionToDefault_VersionThatNoMemberRuns(t *testing.T) {
+	c := allowing("all")
+	c.Spec.Version, c.Status.Version, c.Status.Authentication = new("3.5.35"), new("3.7.5"), nil
+	if ExceptionToDefault(c) == "" {
+		t.Error("authentication may turn on for a release that does not enforce it")
+	}
+	c.Status.Authentication = new(v1alpha1.AuthenticationEnabled)
+	if got := ExceptionToDefault(c); got != "" {
+		t.Errorf("%s turns authentication off, although no member runs it", got)
+	}
+}
