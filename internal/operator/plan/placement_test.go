@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -113,4 +115,26 @@ func TestPlacement_MoveApart(t *testing.T) {
 			pending: []string{addNodes, "AsSpecified: topologySpreadConstraints[0] selects no member"},
 		},
 	}.run(t)
+}
+
+func TestPlacement_LapsedMoveIsForgotten(t *testing.T) {
+	for name, row := range map[string]struct {
+		cluster   *statetest.Builder
+		age       time.Duration
+		forgotten bool
+	}{
+		"after ten minutes":           {statetest.Formed(3), 10 * time.Minute, true},
+		"under manual repair":         {statetest.Formed(3).Spec(manual), time.Hour, true},
+		"not while it may begin":      {statetest.Formed(3), 9 * time.Minute, false},
+		"not next to an extra member": {statetest.Formed(4).Replicas(3).Member(3, func(m *state.Member) { m.Volume.Surge = true }), time.Hour, false},
+	} {
+		c := row.cluster.Build()
+		kept := state.Spread{Moves: state.Backoff{At: c.Now.Add(-row.age), Count: 2}}
+		c.Latch.Spread = kept
+		c.Latch.Spread.Moves.Target = state.MoveTarget(c.Members[1], state.ByRelocation)
+		ensures := plan.Next(c).Ensures
+		if slices.Contains(ensures, steps.Step(steps.RecordSpread{Spread: kept})) != row.forgotten {
+			t.Errorf("%s: ensures %v, want only the backoff to remain: %t", name, ensures, row.forgotten)
+		}
+	}
 }
