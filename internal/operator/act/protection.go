@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -17,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 )
 
-// The operator protects some Pods from eviction, with karpenter.sh/do-not-disrupt and with tolerations. Some platforms
-// forbid those, because they hold up node upgrades. No one has asked for them, so a refusal is a notice and no failure.
+// The operator protects some Pods from eviction, with karpenter.sh/do-not-disrupt, tolerations and the label for the
+// default spread. Some platforms forbid those. No one has asked for them, so a refusal is a notice and no failure.
 
 // protectionRetry is the delay before the operator tries again to change a protection, after Kubernetes has refused the
 // change. No event signals a changed policy.
@@ -48,19 +49,34 @@ func (e *Executor) changeProtection(
 	ctx context.Context, c *state.Cluster, pod client.Object, notice *reasons.Cause,
 	want func(client.Object) client.Object,
 ) (client.Object, error) {
-	w, refused, key := e.writer(c), e.memoryOf(c).refusedProtections, string(pod.GetUID())+notice.Reason
+	w, changed := e.writer(c), pod
+	refused, err := e.tryProtection(c, pod.GetName(), pod.GetUID(), notice, func() (err error) {
+		changed, err = w.reconciler.Change(pod, want, w.optimisticWriteFunc(ctx))
+		return err
+	})
+	if refused {
+		return pod, nil
+	}
+	return changed, err
+}
+
+// tryProtection calls write, unless Kubernetes has refused it recently. It reports a refusal, and records the notice.
+func (e *Executor) tryProtection(
+	c *state.Cluster, pod string, uid types.UID, notice *reasons.Cause, write func() error,
+) (bool, error) {
+	refused, key := e.memoryOf(c).refusedProtections, string(uid)+notice.Reason
 	refusal := refused[key]
 	if !c.Now.Before(refusal.retry) {
-		changed, err := w.reconciler.Change(pod, want, w.optimisticWriteFunc(ctx))
+		err := write()
 		if dryrun.Classify(err) != dryrun.Refused {
-			return changed, err
+			return false, err
 		}
-		refusal.notice = notice.With(pod.GetName() + ": " + describeRefusal(err))
+		refusal.notice = notice.With(pod + ": " + describeRefusal(err))
 		refusal.retry = c.Now.Add(protectionRetry)
 	}
 	refusal.needed = c.Now
 	refused[key] = refusal
-	return pod, nil
+	return true, nil
 }
 
 // changeDoNotDisrupt writes the metadata of a Pod whose do-not-disrupt annotation must change. If Kubernetes rejects

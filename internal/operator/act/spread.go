@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -35,9 +36,11 @@ func (c optionalSpreadClient) Create(ctx context.Context, obj client.Object, opt
 	return c.Client.Create(ctx, pod, opts...)
 }
 
-// setPodApartLabel ignores a policy's rejection. No member is moved unless the label is on another Pod.
-func setPodApartLabel(ctx context.Context, w *writer, _ *state.Cluster, s steps.LabelApart) error {
-	err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetApart(p, s.Apart) })
+// setPodApartLabel makes a notice of a policy's rejection. No member is moved unless the label is on another Pod.
+func (e *Executor) setPodApartLabel(ctx context.Context, c *state.Cluster, s steps.LabelApart) error {
+	_, err := e.tryProtection(c, s.Member, s.PodUID, reasons.SpreadLabelRefused, func() error {
+		return changePod(ctx, e.writer(c), s.Member, s.PodUID, func(p *corev1.Pod) { member.SetApart(p, s.Apart) })
+	})
 	if isLastingRejection(err) {
 		return nil
 	}
