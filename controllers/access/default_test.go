@@ -99,3 +99,19 @@ func TestDefault_ResumedClusterWithoutRecordKeepsAuthentication(t *testing.T) {
 		t.Errorf("etcd has %+v, the record is %+v, and the status says %v", o.store, o.record, d.problem)
 	}
 }
+
+func TestRecordShowsAuthentication_NotOnceItIsOff(t *testing.T) {
+	t.Parallel()
+	o := world(user("web.a", "/web/"))
+	if o.settled(); !o.recordShowsAuthentication() {
+		t.Error("the record does not show the tenant's CA")
+	}
+	o.users, o.cluster.Spec.Access = nil, nil
+	o.settled()
+	o.clientCA.Signer, o.trusted = ca("second"), []string{"second"}
+	o.settled()
+	o.record.Managed, o.trustUnknown = true, true // it is about to be enabled again, and a ConfigMap is missing
+	if o.store.Enabled || o.recordShowsAuthentication() {
+		t.Errorf("enabled is %t, and the record is %+v", o.store.Enabled, o.record)
+	}
+}

@@ -87,6 +87,14 @@ func (o observation) rootSecretForManagedUsers(users []permissions.User) jobs.Ro
 	return record
 }
 
+// recordShowsAuthentication reports whether the Secret NAME-root-user proves that authentication was never disabled:
+// the client CA has signed for tenants. Both outlive the EtcdCluster, and with it the status.
+// Invariant: a restore into a re-created cluster does not give former tenants full access.
+func (o observation) recordShowsAuthentication() bool {
+	return o.record.Managed && metadata.PublishesTLS(o.cluster) && !o.plainMember &&
+		haveCommonElement(o.record.TenantCAs, o.signingCAIDs())
+}
+
 func dropOldestUnusedCAs(recorded, inUse []string) []string {
 	oldest := slices.Clone(recorded[:max(0, len(recorded)-keptCAs)])
 	return slices.DeleteFunc(recorded, func(ca string) bool {

@@ -150,6 +150,32 @@ func TestDefaultAuthentication_StaysOn(t *testing.T) {
 	}
 }
 
+func TestDefaultAuthentication_RestoreNextToFormerTenantsCA(t *testing.T) {
+	w := watching(t, 1)
+	w.deleteUser("web")
+	w.deleteUser("shop")
+	w.steps(6)
+	former := w.cluster().Status.ClusterID
+	w.deleteCluster(background)
+	w.discard()
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
+		deleteNamed(w.world, "PersistentVolumeClaim", pvc.Name)
+	}
+	w.now = w.now.Add(time.Minute)
+	w.apply(1, managedTLS, release("3.7.3"))
+	w.setAuthentication(false)
+	w.askRestore(1, noConsent)
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) {
+		s.Restore.Replaces, s.Restore.LeasedKeys = former, new(v1alpha1.LeasedKeysDrop)
+	})
+	w.restart(0)
+	w.await("the restored cluster", func() bool { return w.formed != 0 })
+	if !w.tenants.users(w.formed).Enabled {
+		t.Error("the data starts without authentication")
+	}
+	w.await("the refusal", func() bool { return w.asked() == v1alpha1.ReasonAuthChangeRefused })
+}
+
 func (w *advised) addUserWithoutCommonName() {
 	w.applyUser("web", nil)
 	u, _ := get[*v1alpha1.EtcdUser](w.store, "web", "app")
