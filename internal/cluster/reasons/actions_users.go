@@ -28,6 +28,8 @@ var (
 
 	RestartToEndWatches = action("To end them now, run: kubectl quorate restart %s -n %s")
 
+	EnableAuthenticationForRestores = action("Set spec.access.authentication of EtcdCluster %s to Enabled")
+
 	GiveGatewayClientsPasswords = action("Give its clients an EtcdUser with a password and withCommonName: false, then " +
 		"set spec.access.gatewayClientsHavePasswords: true")
 	CorrectUserSecrets = action("Correct spec.secrets, or the quota or policy that rejects the Secret. If the Secret is " +

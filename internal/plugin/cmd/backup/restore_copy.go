@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -50,6 +52,25 @@ func dropIssuers(p *cli.Plugin, c *v1alpha1.EtcdCluster) {
 	if len(t.CipherSuites) > 0 && !slices.Contains(t.CipherSuites, required) {
 		t.CipherSuites = append(t.CipherSuites, required)
 	}
+}
+
+// keepAuthentication sets spec.access.authentication where the default would give the copy another state than the
+// original has.
+func keepAuthentication(p *cli.Plugin, c, original *v1alpha1.EtcdCluster) {
+	var setting v1alpha1.Authentication
+	switch {
+	case permissions.KeepsAuthenticationUnasked(original) && metadata.WantsTLS(c):
+		setting = v1alpha1.AuthenticationEnabled
+	case permissions.DefaultsToAuthentication(c) && !permissions.WantsAuthentication(original) &&
+		!permissions.HasAuthentication(original):
+		setting = v1alpha1.AuthenticationDisabled
+	default:
+		return
+	}
+	c.Spec.Access = cmp.Or(c.Spec.Access, &v1alpha1.AccessSpec{})
+	c.Spec.Access.Authentication = &setting
+	fmt.Fprintf(p.Err, "%s gets spec.access.authentication: %s, because the default would differ from what %s has.\n",
+		c.Name, setting, original.Name)
 }
 
 // dropSelectedLabels removes the labels by which an existing Service would send its clients to the copy. It returns an
