@@ -114,9 +114,22 @@ func newSite(t *testing.T, walk edits.Walk, serverSide bool) *site {
 	return s
 }
 
+// apply first starts a new cluster without the archives that cannot be read, because they would hold it.
 func (s *site) apply(level int) {
 	s.t.Helper()
-	s.level, s.objects = level, s.walk.Manifest(level)
+	s.level = level
+	if s.objects == nil && len(s.walk.Unready) > 0 {
+		s.applyObjects(slices.DeleteFunc(s.walk.Manifest(level), func(obj *unstructured.Unstructured) bool {
+			return obj.GetKind() == "EtcdArchive" && slices.Contains(s.walk.Unready, obj.GetName())
+		}))
+		s.eventually("waiting until the cluster has started", settle, s.unseen)
+	}
+	s.applyObjects(s.walk.Manifest(level))
+}
+
+func (s *site) applyObjects(objects []*unstructured.Unstructured) {
+	s.t.Helper()
+	s.objects = objects
 	text, err := json.Marshal(map[string]any{"apiVersion": "v1", "kind": "List", "items": s.objects})
 	s.must(err)
 	file := filepath.Join(s.t.TempDir(), "manifest.json")
