@@ -24,8 +24,8 @@ type moves struct {
 
 // checkMove: a move follows a placeholder that got a node, and moves in a row are 5, 20, 80 and 320 minutes apart.
 func (w *world) checkMove(before, after *corev1.ConfigMap) {
-	if record := after.Data[movedApartKey]; record == "" || record == before.Data[movedApartKey] {
-		return
+	if strings.HasPrefix(before.Data[movedApartKey], after.Data[movedApartKey]) {
+		return // the record is unchanged, or has only lost its member
 	}
 	if w.now.Sub(w.moves.roomProven) > 20*time.Minute {
 		w.fail("a member is moved, although no placeholder has proved that there is room")
