@@ -10,7 +10,7 @@ type NamedBackups struct {
 	Locked  *big.Int `json:"locked"`
 }
 
-// Checked is the result of a restore test, and part of that of a scheduled snapshot.
+// Checked is a restore test's result, and part of a scheduled snapshot's result.
 type Checked struct {
 	// NamedBackups is nil if there are none, or if they could not be checked.
 	NamedBackups *NamedBackups `json:"namedBackups,omitempty"`
