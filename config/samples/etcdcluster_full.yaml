@@ -19,7 +19,7 @@ spec:
     reclaimPolicy: Retain # the volumes outlive the EtcdCluster
   etcd:
     quotaBackendBytes: 8Gi
-    autoCompaction: # omit this if a kube-apiserver uses the cluster: it does its own compaction
+    autoCompaction: # without it, the operator compacts shortly before the quota
       mode: Periodic
       retention: 1h
     httpPort: 2382 # port 2379 then serves only gRPC

@@ -17,10 +17,6 @@ spec:
     authentication: Enabled
     users:
       - prefixes: [/shop/]
-  etcd:
-    autoCompaction:
-      mode: Periodic
-      retention: 1h
 ---
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdArchive

@@ -104,7 +104,7 @@ type pluginPermission struct {
 // permissionsInManual returns the permissions of each row, by the row's first command.
 func permissionsInManual(t *testing.T) map[string][]pluginPermission {
 	t.Helper()
-	page, err := manual.Section("operate/plugin.md", "Permissions")
+	page, err := manual.Section("reference/permissions.md", "Permissions of the plugin")
 	if err != nil {
 		t.Fatal(err)
 	}

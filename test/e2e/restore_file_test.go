@@ -62,7 +62,7 @@ func TestRestoreFile_NewClusterAndInPlace(t *testing.T) {
 // userWhoRestoresFiles returns the kubeconfig of a user who has what the manual lists for restore --file.
 func (w *world) userWhoRestoresFiles() string {
 	w.t.Helper()
-	section, err := manual.Section("operate/plugin.md", "Permissions")
+	section, err := manual.Section("reference/permissions.md", "Permissions of the plugin")
 	w.must(err)
 	_, item, _ := strings.Cut(section, "* `restore --file` needs")
 	item, _, _ = strings.Cut(item, ".")

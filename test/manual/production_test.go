@@ -132,21 +132,23 @@ func TestProductionSample_MeetsTheChecklist(t *testing.T) {
 		t.Fatalf("each line of production.md needs a check (-lines, +checks):\n%s", diff)
 	}
 	for name, check := range checks {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			s := readSample(t)
-			for _, found := range setting.FindAllStringSubmatch(lines[name], -1) {
-				if !s.sets(found[1], found[2]) {
-					t.Fatalf("the sample does not set %s", found[0])
+		for title, read := range map[string]func(*testing.T) *sample{"sample": readSample, "base": readBase} {
+			t.Run(title+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				s := read(t)
+				for _, found := range setting.FindAllStringSubmatch(lines[name], -1) {
+					if !s.sets(found[1], found[2]) {
+						t.Fatalf("the sample does not set %s", found[0])
+					}
 				}
-			}
-			if !check.met(s) {
-				t.Fatalf("the sample does not meet this line: %s", lines[name])
-			}
-			if check.violate(s); check.met(s) {
-				t.Error("the check also accepts a sample that violates the line")
-			}
-		})
+				if !check.met(s) {
+					t.Fatalf("the sample does not meet this line: %s", lines[name])
+				}
+				if check.violate(s); check.met(s) {
+					t.Error("the check also accepts a sample that violates the line")
+				}
+			})
+		}
 	}
 }
 
@@ -216,12 +218,31 @@ func checklist(t *testing.T) map[string]string {
 
 func readSample(t *testing.T) *sample {
 	t.Helper()
-	content, err := os.ReadFile(productionSample)
-	if err != nil {
-		t.Fatal(err)
+	return parseSample(t, productionSample)
+}
+
+// readBase returns the Kustomize base for teams, with the namespace set as an overlay sets it.
+func readBase(t *testing.T) *sample {
+	t.Helper()
+	const dir = "../../config/samples/platform/"
+	s := parseSample(t, dir+"priority-class.yaml", dir+"base/namespace.yaml", dir+"base/cluster.yaml",
+		dir+"base/archive.yaml", dir+"base/user.yaml")
+	s.cluster.Namespace = s.namespace.Name
+	return s
+}
+
+func parseSample(t *testing.T, files ...string) *sample {
+	t.Helper()
+	var contents []string
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		contents = append(contents, string(content))
 	}
 	// The reader sets the pin, because one that we shipped would upgrade a cluster whenever we raised it.
-	pinned := strings.Replace(string(content), "  # version: ", "  version: ", 1)
+	pinned := strings.Replace(strings.Join(contents, "\n---\n"), "  # version: ", "  version: ", 1)
 	s := &sample{}
 	typed := map[any]any{
 		"Namespace": &s.namespace, "PriorityClass": &s.priority, "EtcdCluster": &s.cluster, "EtcdArchive": &s.archive,

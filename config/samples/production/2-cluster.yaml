@@ -17,9 +17,6 @@ spec:
   etcd:
     # HTTP clients such as Patroni use this port, once you enable the gateway: docs/operate/http-clients.md#the-json-gateway
     httpPort: 2382 # faster, and members finish their requests before they stop
-    autoCompaction: # remove this for a kube-apiserver that compacts; Kamaji's do not
-      mode: Periodic
-      retention: 1h
   podTemplate:
     spec:
       priorityClassName: quorate-members

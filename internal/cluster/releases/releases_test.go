@@ -22,7 +22,7 @@ func TestIsSupported(t *testing.T) {
 func TestDefault_SuggestedInSamples(t *testing.T) {
 	files, _ := filepath.Glob("../../../config/samples/*.yaml") // the pattern is well formed
 	pins := 0
-	for _, file := range files {
+	for _, file := range append(files, "../../../config/samples/platform/base/cluster.yaml") {
 		content, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
