@@ -49,6 +49,7 @@ jobs:
           - make bench ARGS="-enforce -only=planned,throughput"
           - make bench ARGS="-enforce -only=cold,dns-cache,rest,issue"
           - make bench-archive ARGS=-enforce
+          - make bench-commands ARGS=-enforce
           - make bench-recovery ARGS=-enforce
           - make bench-takeover ARGS=-enforce
           - make --keep-going bench-scale bench-users ARGS=-enforce

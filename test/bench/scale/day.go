@@ -21,6 +21,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/test/bench/delay"
 )
 
 const (
@@ -69,9 +70,12 @@ func (d *day) parts() []part {
 	}
 }
 
+// apiDelay is added to each request of the operator, as by a managed control plane.
+const apiDelay = 20 * time.Millisecond
+
 func (m measurement) badDay(ctx context.Context, config *rest.Config, kubeconfig []byte) (r result, err error) {
 	host := strings.Trim(strings.TrimPrefix(config.Host, "https:"), "/")
-	address, err := delayed(ctx, host)
+	address, err := delay.Proxy(ctx, host, apiDelay)
 	if err != nil || !bytes.Contains(kubeconfig, []byte(host)) {
 		return r, errors.Join(fmt.Errorf("cannot delay the requests to %s", host), err)
 	}
