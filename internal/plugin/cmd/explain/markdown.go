@@ -100,8 +100,9 @@ func plain(line string, width int) string {
 			return parts[1] + " (" + parts[2] + ")"
 		}
 		target, section, isPart := strings.Cut(parts[2], "#")
-		// The manual's index has the same name as the repository's README, which is not embedded.
-		if !slices.Contains(pageNames(), pageName(target)) || pageName(target) == "readme" {
+		// The repository's README and the pages for developers are not embedded, but share names with pages that are.
+		isNamesake := pageName(target) == "readme" || strings.Contains(target, "develop/")
+		if isNamesake || !slices.Contains(pageNames(), pageName(target)) {
 			return parts[1]
 		}
 		if isPart {
