@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // ReachForSnapshot is Reach with a single member: the named one, or else a current one, preferably a follower. etcd
@@ -45,7 +46,7 @@ func (a *Connection) PreferCurrent(ctx context.Context) bool {
 	for i := range a.Members {
 		reads.Go(func() {
 			m := &a.Members[i]
-			conn, err := a.dial(ctx, m.address)
+			conn, err := a.dial(ctx, *m)
 			if err != nil {
 				return
 			}
@@ -67,8 +68,11 @@ func (a *Connection) PreferCurrent(ctx context.Context) bool {
 
 // readProgress returns a member's revision, which is 0 if unknown, and whether it serves a linearizable read.
 func readProgress(ctx context.Context, conn *grpc.ClientConn) (revision int64, current bool) {
-	status, _ := pb.NewMaintenanceClient(conn).Status(ctx, &pb.StatusRequest{}) // the user may lack the permission
+	awaitStatus := gather.Start(func() (*pb.StatusResponse, error) {
+		return pb.NewMaintenanceClient(conn).Status(ctx, &pb.StatusRequest{})
+	})
 	// A member without a leader fails at once. etcd checks permissions only after it has caught up (v3_server.go, Range).
 	_, err := pb.NewKVClient(conn).Range(clientv3.WithRequireLeader(ctx), &pb.RangeRequest{Key: []byte{0}})
+	status, _ := awaitStatus() // the user may lack the permission
 	return status.GetHeader().GetRevision(), err == nil || etcd.Forbidden(err)
 }

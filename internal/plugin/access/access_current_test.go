@@ -30,12 +30,12 @@ func (m *fakeMember) Range(_ context.Context, r *pb.RangeRequest) (*pb.RangeResp
 	return &pb.RangeResponse{}, m.read
 }
 
-func (m *fakeMember) serve(t *testing.T) Member {
+func (m *fakeMember) serve(t *testing.T, options ...grpc.ServerOption) Member {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := grpc.NewServer()
+	server := grpc.NewServer(options...)
 	pb.RegisterKVServer(server, m)
 	pb.RegisterMaintenanceServer(server, m)
 	go func() { _ = server.Serve(listener) }() // until it is stopped

@@ -62,14 +62,14 @@ func TestContactAll_DoesNotWaitForADeadNode(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pods, began := make([]corev1.Pod, 3), time.Now()
-		got := contactAll(pods, func(pod *corev1.Pod) (string, error) {
-			switch pod {
+		got := contactAll(pods, func(m *Member) error {
+			switch m.Pod {
 			case &pods[0]:
 				<-t.Context().Done()
 			case &pods[1]:
-				return "", io.EOF
+				return io.EOF
 			}
-			return "address", nil
+			return nil
 		})
 		if got[0].err == nil || got[1].err == nil || got[2].err != nil || time.Since(began) != stragglerTime {
 			t.Errorf("got %v after %s", got, time.Since(began))

@@ -22,8 +22,9 @@ import (
 // answerTime bounds what a healthy member answers from memory, over a slow line.
 const answerTime = 5 * time.Second
 
-// direct never goes through a proxy: members are reached on loopback.
-var direct = httpclient.New(&http.Transport{DisableKeepAlives: true})
+// direct never goes through a proxy: members are reached on loopback. It keeps connections open, because a new one
+// takes two round trips in a port forward.
+var direct = httpclient.New(&http.Transport{})
 
 // Ask scrapes every member's metrics, which requires no certificate. Members that do not respond are omitted, and the
 // first error is returned. The load is measured since the previous call, and at least for the span.

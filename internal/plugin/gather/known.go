@@ -30,6 +30,8 @@ type Scope struct {
 	Name string
 	// Members also queries the members for their database sizes, Raft progress, certificates and rejected clients.
 	Members bool
+	// Focus reads a cluster as if Name and Members were set, if it is the only one in the scope.
+	Focus bool
 }
 
 // Known reads everything that the user is allowed to. It fails only if the clusters themselves cannot be read.
@@ -38,6 +40,9 @@ func (s *Reader) Known(ctx context.Context, scope Scope) (view.Known, error) {
 	var err error
 	if r.known.Clusters, err = s.clusters(ctx, scope); err != nil {
 		return r.known, err
+	}
+	if scope.Focus && len(r.known.Clusters) == 1 {
+		r.scope.Name, r.scope.Members = r.known.Clusters[0].Name, true
 	}
 	r.together(ctx, r.pods, r.pvcs, r.events, r.archives, r.users, r.operator)
 	r.together(ctx, r.nodes, r.answers, r.rejections)

@@ -11,7 +11,10 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
 
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -78,6 +81,27 @@ func TestMetrics_TimeOut(t *testing.T) {
 				t.Errorf("got %v, want %v", err, want)
 			}
 		})
+	}
+}
+
+func TestScrape_KeepsItsConnection(t *testing.T) {
+	callers := make(chan string, 2)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		callers <- r.RemoteAddr
+		fmt.Fprintln(w, startMetric, 1)
+	}))
+	defer server.Close()
+	s, err := NewReader(&rest.Config{Host: server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	pod := &corev1.Pod{}
+	s.open[pod.UID] = &Forward{local: map[int]string{metadata.MetricsPort: server.Listener.Addr().String()}}
+	if _, _, err := s.scrapeTwice(t.Context(), pod, 0); err != nil {
+		t.Fatal(err)
+	}
+	if first, second := <-callers, <-callers; first != second {
+		t.Errorf("the scrapes came from %s and %s, want one connection", first, second)
 	}
 }
 

@@ -118,6 +118,19 @@ func (c clock) RoundTrip(req *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
+// Start begins a read, and returns a function that waits for its result. The reads overlap, and the caller still
+// decides the order of their results and errors.
+func Start[T any](read func() (T, error)) func() (T, error) {
+	var result T
+	var err error
+	var reading sync.WaitGroup
+	reading.Go(func() { result, err = read() })
+	return func() (T, error) {
+		reading.Wait()
+		return result, err
+	}
+}
+
 // Raw reads a path of the API server, such as /version.
 func (s *Reader) Raw(ctx context.Context, path string) ([]byte, error) {
 	return s.Core.RESTClient().Get().AbsPath(path).DoRaw(ctx)

@@ -196,11 +196,12 @@ func ctlInPod(ctx context.Context, p *cli.Plugin, name, memberName string, args 
 		return fmt.Errorf("etcdctl is not installed locally, and in a Pod it would save the file there: use kubectl "+
 			"quorate backup %s", name)
 	}
+	voters := access.ListVoters(ctx, p, p.Key(name))
 	cluster, err := p.Source.Cluster(ctx, p.Key(name))
 	if err != nil {
 		return err
 	}
-	pods, err := access.RunningVoters(ctx, p, cluster, memberName)
+	pods, err := voters.Running(cluster, memberName)
 	if err != nil {
 		return err
 	}

@@ -23,6 +23,8 @@ type bundle struct {
 	files  int
 	errors []string
 	err    error
+	// queue has the files that are still being read. They precede any other file, because they show what to redact.
+	queue []func()
 }
 
 func newBundle(to, name string) (*bundle, error) {
@@ -35,8 +37,27 @@ func newBundle(to, name string) (*bundle, error) {
 	return b, nil
 }
 
+// addLater begins to read a file, and queues it.
+func (b *bundle) addLater(name string, read func() ([]byte, error)) {
+	await := gather.Start(read)
+	b.queue = append(b.queue, func() {
+		content, err := await()
+		b.addOr(name, content, err)
+	})
+}
+
+// flush waits for the queued files, and adds them in their order.
+func (b *bundle) flush() {
+	queue := b.queue
+	b.queue = nil
+	for _, add := range queue {
+		add()
+	}
+}
+
 // add adds a file, without credentials.
 func (b *bundle) add(name string, content []byte) {
+	b.flush()
 	content = b.redact(content)
 	header := &tar.Header{
 		Name: path.Join(b.folder, name), Mode: 0o600, Size: int64(len(content)), ModTime: time.Now(), Format: tar.FormatPAX,
@@ -52,6 +73,7 @@ func (b *bundle) add(name string, content []byte) {
 
 // addOr adds a file, or notes why there is none.
 func (b *bundle) addOr(name string, content []byte, err error) {
+	b.flush()
 	if err != nil {
 		b.errors = append(b.errors, name+": "+gather.Why(err))
 		return

@@ -93,6 +93,7 @@ func (r reporter) addAll(ctx context.Context, known view.Known) {
 		r.logs(ctx, &known.Pods[i], keepAll)
 		r.metrics(ctx, &known.Pods[i])
 	}
+	r.bundle.flush()
 	operator := cli.OperatorNamespace
 	if known.Operator != nil {
 		operator = cmp.Or(known.Operator.Namespace, operator)
@@ -125,16 +126,17 @@ func (r reporter) log(ctx context.Context, pod *corev1.Pod, container string, pr
 	if previous {
 		name = fmt.Sprintf("logs/%s/%s.previous.log", pod.Name, container)
 	}
-	text, err := r.Source.Log(ctx, pod, &corev1.PodLogOptions{
-		Container: container, Previous: previous, Timestamps: true, TailLines: new(int64(maxLines)),
+	r.bundle.addLater(name, func() ([]byte, error) {
+		text, err := r.Source.Log(ctx, pod, &corev1.PodLogOptions{
+			Container: container, Previous: previous, Timestamps: true, TailLines: new(int64(maxLines)),
+		})
+		return filter(text), err
 	})
-	r.bundle.addOr(name, filter(text), err)
 }
 
 func (r reporter) metrics(ctx context.Context, pod *corev1.Pod) {
 	if pod.Labels[metadata.ComponentLabel] != metadata.ComponentMember || pod.Status.Phase != corev1.PodRunning {
 		return
 	}
-	text, err := r.Source.RawMetrics(ctx, pod)
-	r.bundle.addOr("metrics/"+pod.Name+".txt", text, err)
+	r.bundle.addLater("metrics/"+pod.Name+".txt", func() ([]byte, error) { return r.Source.RawMetrics(ctx, pod) })
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // objects adds all that belongs to the cluster, and what it stands on.
@@ -58,6 +59,7 @@ func (r reporter) backups(ctx context.Context) {
 	} {
 		r.list(ctx, "objects/backups", list, here, labelled)
 	}
+	r.bundle.flush() // which fills pods
 	for i, pod := range pods.Items {
 		if pod.Labels[metadata.LabelCluster] != r.cluster { // the others are among the cluster's Pods
 			r.logs(ctx, &pods.Items[i], keepAll)
@@ -65,13 +67,16 @@ func (r reporter) backups(ctx context.Context) {
 	}
 }
 
-// list adds the objects of one kind, as one file.
+// list begins to read the objects of one kind, and queues them as one file.
 func (r reporter) list(ctx context.Context, folder string, list client.ObjectList, options ...client.ListOption) {
-	kind, err := apiutil.GVKForObject(list, r.Source.Client.Scheme())
+	await := gather.Start(func() (client.ObjectList, error) { return list, r.Source.Client.List(ctx, list, options...) })
+	r.bundle.queue = append(r.bundle.queue, func() { r.addList(folder, await) })
+}
+
+func (r reporter) addList(folder string, await func() (client.ObjectList, error)) {
+	list, err := await()
+	kind, _ := apiutil.GVKForObject(list, r.Source.Client.Scheme()) // List reports an unknown kind
 	name := folder + "/" + strings.ToLower(strings.TrimSuffix(kind.Kind, "List")) + ".yaml"
-	if err == nil {
-		err = r.Source.Client.List(ctx, list, options...)
-	}
 	if err != nil {
 		r.bundle.addOr(name, nil, err)
 		return

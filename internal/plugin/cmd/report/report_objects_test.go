@@ -30,6 +30,7 @@ func TestObjects_HasOwnPlaceholdersWithoutCredentials(t *testing.T) {
 		t.Fatal(err)
 	}
 	reporter{Plugin: p, bundle: b, cluster: "demo", namespace: "shop"}.objects(t.Context())
+	b.flush()
 	if err := b.close(); err != nil {
 		t.Fatal(err)
 	}

@@ -55,7 +55,7 @@ func showStatus(ctx context.Context, p *cli.Plugin, o statusOptions, name string
 		return err
 	}
 	defer p.Source.Close()
-	scope := gather.Scope{Namespace: p.Namespace, Name: name, Members: name != ""}
+	scope := gather.Scope{Namespace: p.Namespace, Name: name, Focus: !o.all}
 	if o.all {
 		scope.Namespace = ""
 	}
@@ -89,12 +89,11 @@ func showStatus(ctx context.Context, p *cli.Plugin, o statusOptions, name string
 // read makes the view. The only cluster of a namespace is shown as if it had been named.
 func read(ctx context.Context, p *cli.Plugin, scope *gather.Scope) (view.Overview, error) {
 	known, err := p.Source.Known(ctx, *scope)
-	if err == nil && scope.Name == "" && scope.Namespace != "" && len(known.Clusters) == 1 {
-		scope.Name, scope.Members = known.Clusters[0].Name, true
-		known, err = p.Source.Known(ctx, *scope)
-	}
 	if err != nil {
 		return view.Overview{}, err
+	}
+	if scope.Focus && len(known.Clusters) == 1 {
+		scope.Name = known.Clusters[0].Name
 	}
 	return view.Build(known), nil
 }
