@@ -249,9 +249,12 @@ func guardedWrites(batch []step) *pb.TxnRequest {
 func reads(batch []step) *pb.TxnRequest {
 	txn := &pb.TxnRequest{}
 	for _, s := range batch {
-		txn.Success = append(txn.Success, &pb.RequestOp{
-			Request: &pb.RequestOp_RequestRange{RequestRange: &pb.RangeRequest{Key: s.Key}},
-		})
+		txn.Success = append(txn.Success, readKey(s.Key, 0))
 	}
 	return txn
+}
+
+func readKey(key []byte, revision int64) *pb.RequestOp {
+	read := &pb.RangeRequest{Key: key, Revision: revision}
+	return &pb.RequestOp{Request: &pb.RequestOp_RequestRange{RequestRange: read}}
 }

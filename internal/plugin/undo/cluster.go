@@ -30,6 +30,8 @@ type Cluster struct {
 	// Metrics returns a member's metrics page, for the quota if etcd's status does not report it. It may be nil.
 	Metrics func(ctx context.Context) ([]byte, error)
 
+	// fewKeys is how many keys a revert reads by name. For more, it scans the prefix.
+	fewKeys int
 	// These are the protocol's clients, because etcd's own cannot limit the size of one response.
 	kv          pb.KVClient
 	leases      pb.LeaseClient
@@ -52,7 +54,7 @@ const (
 func New(client *clientv3.Client) *Cluster {
 	conn := client.ActiveConnection()
 	return &Cluster{
-		NoArchive: "the cluster has no EtcdArchive", Progress: func(Stage, int64, int64) {},
+		NoArchive: "the cluster has no EtcdArchive", Progress: func(Stage, int64, int64) {}, fewKeys: 10_000,
 		kv: pb.NewKVClient(conn), leases: pb.NewLeaseClient(conn), watches: pb.NewWatchClient(conn),
 		maintenance: pb.NewMaintenanceClient(conn), Confirm: func(string) error { return nil },
 	}

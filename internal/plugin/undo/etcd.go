@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -104,47 +107,91 @@ func (c *Cluster) hasRevision(ctx context.Context, keys query.Range, revision in
 }
 
 // oldestRevision returns the first revision of a span that etcd can read. etcd reports its compaction revision only to
-// a watch that starts before it, and a watch that does not would scan the whole history.
+// a watch that starts before it. A watch that does not would scan the whole history, so a read comes first.
 func (c *Cluster) oldestRevision(ctx context.Context, keys query.Range, s query.Span) (int64, error) {
-	for next := s.First; s.First < s.Last; next = s.First + (s.Last-s.First)/2 {
-		has, err := c.hasRevision(ctx, keys, next)
-		if err != nil {
-			return 0, err
-		}
-		if has {
-			s.Last = next
-		} else {
-			s.First = next + 1
-		}
+	if has, err := c.hasRevision(ctx, keys, s.First); has || err != nil {
+		return s.First, err
 	}
-	return s.First, nil
+	w := &watch{
+		client: c.watches, keys: keys, filter: pb.WatchCreateRequest_NOPUT,
+		rest: query.Span{First: s.First, Last: s.First}, each: func(query.Key) error { return nil },
+	}
+	err := w.complete(ctx)
+	if compacted, is := errors.AsType[compactedError](err); is {
+		return min(int64(compacted), s.Last), nil
+	}
+	return s.First, err // the watch reached a member that has yet to compact
 }
 
-// keysAt streams the keys of a revision in order, a page at a time.
+// keysAt streams the keys of a revision in order.
 func (c *Cluster) keysAt(ctx context.Context, keys query.Range, revision int64) stream[query.Key] {
+	start, end := bounds(keys)
+	return paged(maxPage, func(limit int) ([]*mvccpb.KeyValue, bool, error) {
+		request := &pb.RangeRequest{Key: start, RangeEnd: end, Revision: revision, Limit: int64(limit)}
+		page, err := call(ctx, c.kv.Range, request, limit)
+		if err != nil {
+			return nil, false, fmt.Errorf("read %s at revision %d: %w", Quote(keys.Prefix), revision, err)
+		}
+		if page.GetMore() {
+			start = successor(page.Kvs[len(page.Kvs)-1].Key)
+		}
+		return page.GetKvs(), page.GetMore(), nil
+	})
+}
+
+// namedKeysAt streams those of some sorted keys that exist at a revision. A page is several concurrent transactions.
+func (c *Cluster) namedKeysAt(ctx context.Context, names [][]byte, revision int64) stream[query.Key] {
+	return paged(inFlight*batchKeys, func(limit int) ([]*mvccpb.KeyValue, bool, error) {
+		page := names[:min(limit, len(names))]
+		var found [inFlight][]*mvccpb.KeyValue
+		var group errgroup.Group
+		for i, batch := range slices.Collect(slices.Chunk(page, (limit+inFlight-1)/inFlight)) {
+			group.Go(func() error {
+				txn := &pb.TxnRequest{}
+				for _, key := range batch {
+					txn.Success = append(txn.Success, readKey(key, revision))
+				}
+				response, err := call(ctx, c.kv.Txn, txn, len(batch))
+				for _, r := range response.GetResponses() {
+					found[i] = append(found[i], r.GetResponseRange().GetKvs()...)
+				}
+				return err
+			})
+		}
+		if err := group.Wait(); err != nil {
+			return nil, false, fmt.Errorf("read %s at revision %d: %w", Quote(page[0]), revision, err)
+		}
+		names = names[len(page):]
+		return slices.Concat(found[:]...), len(names) > 0, nil
+	})
+}
+
+// paged streams the pages that next returns, once. It repeats a page that is rejected for its size with fewer keys.
+func paged(most int, next func(limit int) (page []*mvccpb.KeyValue, more bool, err error)) stream[query.Key] {
 	return func(each func(query.Key) error) error {
-		start, end := bounds(keys)
 		for limit := firstPage; ; {
-			request := &pb.RangeRequest{Key: start, RangeEnd: end, Revision: revision, Limit: int64(limit)}
-			page, err := call(ctx, c.kv.Range, request, limit)
-			if isTooLarge(err) && limit > 1 {
+			page, more, err := next(limit)
+			switch {
+			case isTooLarge(err) && limit > 1:
 				limit = max(1, min(firstPage, limit/2))
 				continue
-			}
-			if err != nil {
-				return fmt.Errorf("read %s at revision %d: %w", Quote(keys.Prefix), revision, err)
+			case errors.Is(err, rpctypes.ErrTooManyOps) && limit > 1:
+				limit, most = limit/2, limit/2
+				continue
+			case err != nil:
+				return err
 			}
 			size := 1
-			for _, kv := range page.GetKvs() {
-				size, start = size+len(kv.Key)+len(kv.Value), kv.Key
+			for _, kv := range page {
+				size += len(kv.Key) + len(kv.Value)
 				if err := each(query.Key{Key: kv.Key, Value: kv.Value, Lease: kv.Lease, ModRevision: kv.ModRevision}); err != nil {
 					return err
 				}
 			}
-			if !page.GetMore() {
+			if !more {
 				return nil
 			}
-			start, limit = successor(start), max(1, min(maxPage, limit*pageGrowth, pageBytes/(size/limit+1)))
+			limit = max(1, min(most, limit*pageGrowth, pageBytes/(size/limit+1)))
 		}
 	}
 }

@@ -3,6 +3,9 @@
 package undo
 
 import (
+	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +14,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func (w *world) history(prefix string, since Target) (entries []Entry) {
@@ -71,5 +76,27 @@ func TestHistory_FromEtcd(t *testing.T) {
 			w.compact(5)
 			shows("/app/", 0, append([]string{"... the changes of revisions 2 to 5 are no longer available"}, want[3:]...))
 		})
+	}
+}
+
+// A restore raises the revision by trillions, and marks those as compacted.
+func TestHistory_FindsTheOldestRevisionInFewRequests(t *testing.T) {
+	t.Parallel()
+	w, file := newWorld(t, scope.EtcdMinor()), filepath.Join(t.TempDir(), "snapshot.db")
+	snapshot, err := w.client.Snapshot(t.Context())
+	w.must(err)
+	content, err := io.ReadAll(snapshot)
+	w.must(err)
+	w.must(os.WriteFile(file, content, 0o600))
+	restored := etcdtest.Restore(t, scope.EtcdMinor(), file, "--bump-revision=70000000000000", "--mark-compacted")
+	w = (&world{client: restored.Client()}).in(t)
+	first := w.put("/app/a", "1")
+	sent := w.count()
+	entries := w.history("/app/", Target{Revision: firstRevision})
+	if len(entries) != 2 || entries[0].Gap == nil || entries[0].Gap.Last != first-1 || entries[1].Change.Revision != first {
+		t.Errorf("got %q, want a gap, and then revision %d", lines(entries), first)
+	}
+	if requests := sent.requests.Load(); requests > 2 {
+		t.Errorf("it took %d reads, want 2", requests)
 	}
 }

@@ -35,6 +35,8 @@ type Plan struct {
 	// Wider also brings back what was deleted shortly before a namespace or a CustomResourceDefinition. It may be nil.
 	Wider *Suggestion
 
+	// only has the names of the keys to compare, in order. If it is nil, the whole prefix is compared.
+	only [][]byte
 	// steps are the writes, and with ShowAll the skipped keys too. shown of them are in the preview.
 	steps *spool
 	shown int64
@@ -104,7 +106,7 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 func (c *Cluster) compare(
 	ctx context.Context, p *Plan, past *cursor[query.Key], each func(key []byte, past, present *query.Key) error,
 ) error {
-	present := open(c.keysAt(ctx, p.Written(), p.Present))
+	present := open(c.comparedKeys(ctx, p, p.Present))
 	defer present.stop()
 	compared := int64(0)
 	byKey := func(a, b *query.Key) int { return bytes.Compare(a.Key, b.Key) }
@@ -113,6 +115,13 @@ func (c *Cluster) compare(
 		c.Progress(Comparing, compared, 0)
 		return each(cmp.Or(past, present).Key, past, present)
 	})
+}
+
+func (c *Cluster) comparedKeys(ctx context.Context, p *Plan, revision int64) stream[query.Key] {
+	if p.only != nil {
+		return c.namedKeysAt(ctx, p.only, revision)
+	}
+	return c.keysAt(ctx, p.Written(), revision)
 }
 
 func (p *Plan) warn(format string, args ...any) {

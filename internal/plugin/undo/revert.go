@@ -1,9 +1,11 @@
 package undo
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/query"
@@ -22,6 +24,9 @@ type mistake struct {
 	Request
 	// left has each key that it changed, with the mod_revision that it left: 0 after a deletion.
 	left map[keyID]int64
+	// names has the first of those keys, up to a limit.
+	names [][]byte
+	limit int
 	// since has the revision of the last other write, for the keys that were written after the mistake.
 	since map[keyID]int64
 	// between has each key's last other write before the mistake ended. It is newer than the state before the mistake.
@@ -32,6 +37,9 @@ type mistake struct {
 func (m *mistake) note(w query.Key) {
 	id := idOf(w.Key)
 	if m.Revert.contains(w.ModRevision) && (!m.OnlyDeletions || w.Version == 0) {
+		if _, known := m.left[id]; !known && len(m.names) < m.limit {
+			m.names = append(m.names, w.Key)
+		}
 		m.left[id] = w.ModRevision
 		if w.Version == 0 {
 			m.left[id] = 0
@@ -78,12 +86,13 @@ func (c *Cluster) planRevert(ctx context.Context, p *Plan) error {
 	if p.Past, err = c.resolveOwn(ctx, h, p.Revert.first()-1); err != nil {
 		return err
 	}
-	past := open(p.renamed(c.keysOf(ctx, p.Keys, p.Past)))
-	defer past.stop()
-	if past.err != nil {
-		return past.err
-	}
-	if p.Past.Lineage != "" { // the download may have taken long
+	var past *cursor[query.Key]
+	if p.Past.Lineage != "" { // the download may take long, so it comes first
+		past = open(p.renamed(c.keysOf(ctx, p.Keys, p.Past)))
+		defer past.stop()
+		if past.err != nil {
+			return past.err
+		}
 		if h, err = c.historyOfMistake(ctx, p.Request); err != nil {
 			return err
 		}
@@ -93,6 +102,18 @@ func (c *Cluster) planRevert(ctx context.Context, p *Plan) error {
 		return err
 	}
 	p.Present = h.current
+	if len(m.names) == len(m.left) {
+		p.only = slices.SortedFunc(slices.Values(m.names), bytes.Compare)
+	}
+	if past == nil {
+		past = open(p.renamed(c.comparedKeys(ctx, p, p.Past.Revision)))
+		defer past.stop()
+	}
+	return c.addReverts(ctx, p, m, past)
+}
+
+// addReverts adds a step for each key that the mistake changed.
+func (c *Cluster) addReverts(ctx context.Context, p *Plan, m *mistake, past *cursor[query.Key]) error {
 	queue := c.newLeaseQueue(p)
 	decide := func(key []byte, past, present *query.Key) error {
 		if s, changed := m.decide(key, past, present); changed {
@@ -147,7 +168,10 @@ func readMistake(ctx context.Context, h *History, p *Plan) (*mistake, error) {
 		p.warn("the changes of %s are no longer available. A key that was created and deleted again in them comes back.",
 			gaps.phrase())
 	}
-	m := &mistake{Request: p.Request, left: map[keyID]int64{}, since: map[keyID]int64{}, between: map[string]query.Key{}}
+	m := &mistake{
+		Request: p.Request, limit: h.cluster.fewKeys,
+		left: map[keyID]int64{}, since: map[keyID]int64{}, between: map[string]query.Key{},
+	}
 	if err := h.readWrites(ctx, nil, m.note); err != nil {
 		return nil, err
 	}

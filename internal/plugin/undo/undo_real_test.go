@@ -120,7 +120,7 @@ func (w *world) compactAfterFirstPage(revision int64) {
 	var once sync.Once
 	w.hook(func(request any, send func() error) error {
 		err := send()
-		if r, is := request.(*pb.RangeRequest); is && r.Limit > 0 {
+		if r, isRange := request.(*pb.RangeRequest); !isRange || r.Limit > 0 {
 			once.Do(func() { w.compact(revision) })
 		}
 		return err
@@ -171,6 +171,7 @@ func TestUndo_TenantStaysInItsPrefix(t *testing.T) {
 	if entries := tenant.history("/mine/", Target{}); len(entries) != 3 || entries[1].Change.Count() != 1 || entries[2].Change.Deleted != 2 {
 		t.Errorf("the tenant's history is %+v", entries)
 	}
+	tenant.planLikeAScan(revert("/mine/", revision+1, revision+1)).Close()
 	tenant.apply(tenant.plan(back("/mine/", revision)))
 	tenant.holds("/mine/", want)
 	for _, prefix := range []string{"/other/", "/", ""} {

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/test/etcdtest"
@@ -183,5 +185,34 @@ func (h hooked) Txn(ctx context.Context, r *pb.TxnRequest, o ...grpc.CallOption)
 		response, err = h.KVClient.Txn(context.WithoutCancel(ctx), r, o...)
 		return err
 	})
+	return response, err
+}
+
+// traffic counts reads and transactions, and the bytes of their responses.
+type traffic struct {
+	pb.KVClient
+	requests, bytes atomic.Int64
+}
+
+func (w *world) count() *traffic {
+	counted := &traffic{KVClient: w.kv}
+	w.kv = counted
+	return counted
+}
+
+func (c *traffic) add(response proto.Message) {
+	c.requests.Add(1)
+	c.bytes.Add(int64(proto.Size(response)))
+}
+
+func (c *traffic) Range(ctx context.Context, r *pb.RangeRequest, o ...grpc.CallOption) (*pb.RangeResponse, error) {
+	response, err := c.KVClient.Range(ctx, r, o...)
+	c.add(response)
+	return response, err
+}
+
+func (c *traffic) Txn(ctx context.Context, r *pb.TxnRequest, o ...grpc.CallOption) (*pb.TxnResponse, error) {
+	response, err := c.KVClient.Txn(ctx, r, o...)
+	c.add(response)
 	return response, err
 }
