@@ -114,24 +114,29 @@ func topData(ctx context.Context, p *cli.Plugin, c view.Cluster, o topOptions, f
 	defer cancel()
 	member := cmp.Or(from.Name, access.AnyMember)
 	return access.WithClient(ctx, p, c.Name, member, func(etcd *clientv3.Client, _ []access.Member) error {
-		groups, o, whole, err := fewGroupsOf(ctx, etcd, o)
-		if err != nil {
-			return err
-		}
-		writes, err := recentWrites(ctx, etcd, o)
-		writeWrites(p.Out, writes, o.rows)
-		notShown(p, "recent writes", err)
-		fmt.Fprintln(p.Out)
-		writeGroups(p.Out, groups, o.rows)
-		if !whole {
-			fmt.Fprintf(p.Err, "There are more than %d groups: choose a lower --depth, or a --prefix.\n", mostGroups)
-		}
-		if from.Database != nil {
-			writeSpace(p.Out, c, *from.Database, groups, whole && o.prefix == "")
-		}
-		notShown(p, "the number of leases", writeLeases(ctx, p.Out, etcd))
-		return nil
+		return writeData(ctx, p, etcd, c, o, from)
 	})
+}
+
+// writeData shows each section as far as it can be read in time.
+func writeData(
+	ctx context.Context, p *cli.Plugin, etcd *clientv3.Client, c view.Cluster, o topOptions, from view.Member,
+) error {
+	groups, unread := groupsOf(ctx, etcd, &o, largestPage(from))
+	if unread != nil && len(groups) == 0 && !errors.Is(unread, context.DeadlineExceeded) {
+		return unread
+	}
+	writes, err := recentWrites(ctx, etcd, o)
+	writeWrites(p.Out, writes, o.rows)
+	notShown(p, "recent writes", err)
+	fmt.Fprintln(p.Out)
+	writeGroups(p.Out, groups, o.rows, unread == nil)
+	notShown(p, "the remaining keys", unread)
+	if from.Database != nil {
+		writeSpace(p.Out, c, *from.Database, groups, unread == nil && o.prefix == "")
+	}
+	notShown(p, "the number of leases", writeLeases(ctx, p.Out, etcd))
+	return ctx.Err()
 }
 
 // quickest is the member that answered a read soonest or, without a quorum, one that answers at all. If none does, it

@@ -174,7 +174,7 @@ func writeSlowRequests(out io.Writer, groups []slowGroup, o topOptions, complete
 	fmt.Fprintln(table, "CALLER\tCALL\tKEYS\tCOUNT\tBYTES\tLONGEST")
 	for _, g := range groups {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%s\t%s\n", view.Clean(g.caller), view.Clean(g.method),
-			cmp.Or(shortened(g.prefix), "-"), g.count, view.Bytes(g.bytes), view.Latency(g.longest.Seconds()))
+			cmp.Or(shortened(view.Clean(g.prefix)), "-"), g.count, view.Bytes(g.bytes), view.Latency(g.longest.Seconds()))
 	}
 	_ = table.Flush() // the terminal is gone
 	if slices.ContainsFunc(groups, func(g slowGroup) bool { return g.caller == noCaller }) {

@@ -3,23 +3,36 @@ package top
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
+	"time"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/plugin/access"
+	"github.com/quorate/quorate/internal/plugin/undo"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 const (
-	// mostGroups limits the number of requests to etcd.
-	mostGroups = 500
-	// sampled is the number of values per group from which its size is estimated.
-	sampled = 20
+	// mostGroups limits the number of samples.
+	mostGroups = 1000
+	// sampled is the number of values per group from which its size is estimated, for up to mostSamples groups at once.
+	sampled, mostSamples = 20, 32
+	// A page has smallPage to largePage keys, without values.
+	smallPage, largePage = 128, 50_000
+	// findTime bounds the search for groups, and keysTime their samples too. The rest of dataTime is for other sections.
+	findTime, keysTime = time.Minute, 90 * time.Second
 )
+
+var errManyGroups = fmt.Errorf("there are more than %d groups: choose a lower --depth, or a --prefix", mostGroups)
 
 // group is all keys that begin with the same parts. The size and the keys with a lease are estimates.
 type group struct {
@@ -27,73 +40,121 @@ type group struct {
 	keys, bytes, leased int64
 }
 
-// fewGroupsOf is groupsOf, at a lower depth if there are too many groups and the user has chosen none. It returns the
-// options that it used.
-func fewGroupsOf(ctx context.Context, etcd clientv3.KV, o topOptions) ([]group, topOptions, bool, error) {
-	for {
-		groups, whole, err := groupsOf(ctx, etcd, o)
-		if whole || err != nil || o.depthChosen || o.depth <= 1 {
-			return groups, o, whole, err
+// largestPage is how many keys a member may be asked for. Before 3.7, etcd holds their values in memory even if it
+// sends none (storage/mvcc/kvstore_txn.go, FastKeysOnly), and one page could have all values of the database.
+func largestPage(m view.Member) int64 {
+	const harmless = 256 << 20
+	if releases.Older("3.6", releases.Minor(m.Version)) || (m.Database != nil && m.Database.InUse <= harmless) {
+		return largePage
+	}
+	return smallPage
+}
+
+// groupsOf measures the groups with serializable reads, and may lower the depth. With an error, it has the first ones.
+func groupsOf(ctx context.Context, etcd clientv3.KV, o *topOptions, largest int64) ([]group, error) {
+	ctx, cancel := context.WithTimeout(ctx, keysTime)
+	defer cancel()
+	prefixes, notFound := findPrefixes(ctx, etcd, o, largest)
+	groups, notSampled := sampleGroups(ctx, etcd, prefixes)
+	return groups, access.ExplainAuth(cmp.Or(notSampled, notFound))
+}
+
+// findPrefixes reads pages of keys, and skips the rest of the group in which a page ends. For each page, etcd counts
+// all remaining keys. So pages stay small only while that is cheap, and then cover the keys in a fixed number of steps.
+func findPrefixes(ctx context.Context, etcd clientv3.KV, o *topOptions, largest int64) (prefixes []string, _ error) {
+	const cheapPasses, steps = 3, 20
+	ctx, cancel := context.WithTimeout(ctx, findTime)
+	defer cancel()
+	from, end := cmp.Or(o.prefix, "\x00"), clientv3.GetPrefixRangeEnd(o.prefix)
+	for limit, total, counted := int64(smallPage), int64(0), int64(0); ; {
+		page, err := etcd.Get(ctx, from, clientv3.WithRange(end), clientv3.WithLimit(limit), clientv3.WithKeysOnly(),
+			clientv3.WithSerializable())
+		if err != nil {
+			return prefixes, fmt.Errorf("look for keys: %w", err)
 		}
-		o.depth--
+		for _, kv := range page.Kvs {
+			if key := string(kv.Key); key >= from {
+				prefixes = addPrefix(prefixes, key, o)
+				from = endOf(prefixes[len(prefixes)-1])
+			}
+			if len(prefixes) > mostGroups {
+				return prefixes[:mostGroups], errManyGroups
+			}
+		}
+		if !page.More || from == end {
+			return prefixes, nil
+		}
+		total, counted = max(total, page.Count), counted+page.Count
+		if counted > cheapPasses*total {
+			limit = min(largest, max(smallPage, total/steps))
+		}
 	}
 }
 
-// groupsOf skips from prefix to prefix, with a few serializable reads for each, however many keys it has.
-func groupsOf(ctx context.Context, etcd clientv3.KV, o topOptions) (groups []group, whole bool, err error) {
-	from, end := o.prefix, clientv3.GetPrefixRangeEnd(o.prefix)
-	if from == "" {
-		from, end = "\x00", "\x00"
+// addPrefix adds the group of a key. Unless the user has chosen a depth, it merges groups that are too many.
+func addPrefix(prefixes []string, key string, o *topOptions) []string {
+	prefix := prefixOf(key, o.prefix, o.depth)
+	if parent := parentOf(prefix, *o); !o.depthChosen && crowded(prefixes, parent, *o) {
+		prefixes = slices.DeleteFunc(prefixes, func(p string) bool { return strings.HasPrefix(p, parent) })
+		prefix = parent
 	}
-	for len(groups) < mostGroups {
-		first, err := etcd.Get(ctx, from, clientv3.WithRange(end), clientv3.WithLimit(1), clientv3.WithKeysOnly(),
-			clientv3.WithSerializable())
-		if err != nil {
-			return groups, false, fmt.Errorf("look for keys: %w", access.ExplainAuth(err))
-		}
-		if len(first.Kvs) == 0 {
-			return groups, true, nil
-		}
-		prefix := prefixOf(string(first.Kvs[0].Key), o.prefix, o.depth)
-		if parent := parentOf(prefix, o); !o.depthChosen && crowded(groups, parent, o) {
-			groups = slices.DeleteFunc(groups, func(g group) bool { return strings.HasPrefix(g.prefix, parent) })
-			prefix = parent
-		}
-		g, next, err := sampleGroup(ctx, etcd, prefix)
-		if err != nil {
-			return groups, false, err
-		}
-		groups, from = append(groups, g), next
-		if next == end {
-			return groups, true, nil
+	prefixes = append(prefixes, prefix)
+	if len(prefixes) > mostGroups && !o.depthChosen && o.depth > 1 {
+		o.depth--
+		for i, p := range prefixes {
+			prefixes[i] = prefixOf(p, o.prefix, o.depth)
 		}
 	}
-	return groups, false, nil
+	return slices.Compact(prefixes)
 }
 
 // crowded reports whether many keys directly below the parent are groups of their own. The parent then becomes one
-// group, or a leak would cost a request for each key, and fill the table with rows that each look small.
-func crowded(groups []group, parent string, o topOptions) bool {
+// group, or a leak would fill the table with rows that each look small.
+func crowded(prefixes []string, parent string, o topOptions) bool {
 	const many = 10
 	alone := 0
-	for _, g := range groups {
-		if g.prefix != parent && parentOf(g.prefix, o) == parent {
+	for _, p := range prefixes {
+		if p != parent && parentOf(p, o) == parent {
 			alone++
 		}
 	}
 	return alone >= many && len(parent) > len(o.prefix)+1
 }
 
-// sampleGroup measures a group, and returns the first key after it.
-func sampleGroup(ctx context.Context, etcd clientv3.KV, prefix string) (g group, next string, err error) {
-	if next = clientv3.GetPrefixRangeEnd(prefix); !strings.HasSuffix(prefix, "/") {
-		next = prefix + "\x00" // a key alone
+// endOf returns the first key after a group.
+func endOf(prefix string) string {
+	if strings.HasSuffix(prefix, "/") {
+		return clientv3.GetPrefixRangeEnd(prefix)
 	}
-	some, err := etcd.Get(ctx, prefix, clientv3.WithRange(next), clientv3.WithLimit(sampled), clientv3.WithSerializable())
-	if err != nil {
-		return g, next, fmt.Errorf("sample the keys of %s: %w", prefix, err)
+	return prefix + "\x00" // a key alone
+}
+
+// sampleGroups measures the groups in transactions, which grow while the values are small.
+func sampleGroups(ctx context.Context, etcd clientv3.KV, prefixes []string) (groups []group, _ error) {
+	for n, most := 1, mostSamples; len(groups) < len(prefixes); {
+		var reads []clientv3.Op
+		for _, p := range prefixes[len(groups):min(len(groups)+n, len(prefixes))] {
+			reads = append(reads,
+				clientv3.OpGet(p, clientv3.WithRange(endOf(p)), clientv3.WithLimit(sampled), clientv3.WithSerializable()))
+		}
+		samples, err := etcd.Txn(ctx).Then(reads...).Commit()
+		if errors.Is(err, rpctypes.ErrTooManyOps) && n > 1 {
+			n, most = n/2, n/2
+			continue
+		}
+		if err != nil {
+			return groups, fmt.Errorf("sample the keys: %w", err)
+		}
+		for _, r := range samples.Responses {
+			groups = append(groups, estimate(prefixes[len(groups)], r.GetResponseRange()))
+		}
+		n = max(1, min(most, 4*n, n*mostBytes/(1+proto.Size((*etcdserverpb.TxnResponse)(samples)))))
 	}
-	g = group{prefix: prefix, keys: some.Count}
+	return groups, nil
+}
+
+func estimate(prefix string, some *etcdserverpb.RangeResponse) group {
+	g := group{prefix: prefix, keys: some.Count}
 	for _, kv := range some.Kvs {
 		g.bytes += int64(len(kv.Key) + len(kv.Value))
 		if kv.Lease != 0 {
@@ -102,7 +163,7 @@ func sampleGroup(ctx context.Context, etcd clientv3.KV, prefix string) (g group,
 	}
 	seen := int64(max(1, len(some.Kvs)))
 	g.bytes, g.leased = g.bytes*g.keys/seen, g.leased*g.keys/seen
-	return g, next, nil
+	return g
 }
 
 // prefixOf is the beginning of a key with so many parts after the prefix; all of a key that has no more.
@@ -121,7 +182,7 @@ func prefixOf(key, prefix string, depth int) string {
 	return key[:end]
 }
 
-func writeGroups(out io.Writer, groups []group, rows int) {
+func writeGroups(out io.Writer, groups []group, rows int, whole bool) {
 	keys, bytes := int64(0), int64(0)
 	for _, g := range groups {
 		keys, bytes = keys+g.keys, bytes+g.bytes
@@ -130,10 +191,14 @@ func writeGroups(out io.Writer, groups []group, rows int) {
 	table := newTable(out)
 	fmt.Fprintln(table, "PREFIX\tKEYS\t\tEST. SIZE\t\tEST. LEASED")
 	for _, g := range groups[:min(rows, len(groups))] {
-		fmt.Fprintf(table, "%s\t%d\t%d %%\t%s\t%d %%\t%d\n", view.Clean(g.prefix), g.keys, 100*g.keys/max(1, keys),
-			view.Bytes(g.bytes), 100*g.bytes/max(1, bytes), g.leased)
+		fmt.Fprintf(table, "%s\t%d\t%d %%\t%s\t%d %%\t%d\n", shortened(undo.Quote([]byte(g.prefix))), g.keys,
+			100*g.keys/max(1, keys), view.Bytes(g.bytes), 100*g.bytes/max(1, bytes), g.leased)
 	}
-	fmt.Fprintf(table, "all\t%d\t\t%s\t\t\n", keys, view.Bytes(bytes))
+	sum := "all"
+	if !whole {
+		sum = "all that were read"
+	}
+	fmt.Fprintf(table, "%s\t%d\t\t%s\t\t\n", sum, keys, view.Bytes(bytes))
 	_ = table.Flush() // the terminal is gone
 }
 

@@ -43,8 +43,8 @@ func TestTopData_RealEtcd(t *testing.T) {
 			if w := read(""); w.keys["/app/hot"].writes != 30 || w.prefixes["/quiet/"].writes != 30 {
 				t.Errorf("got %+v, want 30 writes each of /app/hot and under /quiet/", w)
 			}
-			groups, _, whole, err := fewGroupsOf(t.Context(), etcd, topOptions{depth: 2})
-			if err != nil || !whole || len(groups) != 2 || groups[0].prefix != "/app/hot" || groups[1].keys != 30 {
+			groups, err := groupsOf(t.Context(), etcd, &topOptions{depth: 2}, largePage)
+			if err != nil || len(groups) != 2 || groups[0].prefix != "/app/hot" || groups[1].keys != 30 {
 				t.Errorf("the groups are %v (%v), want /app/hot, and the 30 keys under /quiet/ as one", groups, err)
 			}
 			if _, err := etcd.Compact(t.Context(), last-19, clientv3.WithCompactPhysical()); err != nil {

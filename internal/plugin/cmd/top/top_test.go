@@ -118,3 +118,42 @@ func TestLoads_NameAMissingPermission(t *testing.T) {
 		t.Errorf("the members are blamed:\n%s", text)
 	}
 }
+
+func TestTables_EscapeAndShortenKeys(t *testing.T) {
+	long := "/t/" + strings.Repeat("k", 5000)
+	w := writes{shown: tally{1, 1}, keys: map[string]tally{}}
+	var groups []group
+	for _, key := range []string{"/t/\x00\x01/", "/t/\x00\x02/", "/t/\xff\t/", long + "1/", long + "2/"} {
+		groups, w.keys[key] = append(groups, group{prefix: key}), tally{1, 1}
+	}
+	var out strings.Builder
+	writeGroups(&out, groups, 5, true)
+	writeWrites(&out, w, 5)
+	for _, want := range []string{`"/t/\x00\x01/"`, `"/t/\x00\x02/"`, `"/t/\xff\t/"`, "k1/ ", "k2/ "} {
+		if strings.Count(out.String(), want) != 2 {
+			t.Errorf("%s is not in both tables:\n%.3000s", want, &out)
+		}
+	}
+	for line := range strings.Lines(out.String()) {
+		if len(line) > 130 {
+			t.Errorf("a line has %d bytes", len(line))
+		}
+	}
+}
+
+func TestLargestPage_SparesTheMemoryOfOlderReleases(t *testing.T) {
+	small, large := &view.Database{InUse: 100 << 20}, &view.Database{InUse: 1 << 30}
+	for _, c := range []struct {
+		member view.Member
+		want   int64
+	}{
+		{view.Member{Version: "3.7.5", Database: large}, largePage},
+		{view.Member{Version: "3.6.18", Database: small}, largePage},
+		{view.Member{Version: "3.6.18", Database: large}, smallPage},
+		{view.Member{}, smallPage},
+	} {
+		if got := largestPage(c.member); got != c.want {
+			t.Errorf("etcd %q with %+v: got %d, want %d", c.member.Version, c.member.Database, got, c.want)
+		}
+	}
+}

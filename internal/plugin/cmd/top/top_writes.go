@@ -14,6 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/plugin/access"
+	"github.com/quorate/quorate/internal/plugin/undo"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -136,8 +137,8 @@ func writeWrites(out io.Writer, w writes, rows int) {
 		fmt.Fprintln(table, title+"\tWRITES\t\tBYTES\t")
 		for _, name := range names[:min(rows, len(names))] {
 			t := tallies[name]
-			fmt.Fprintf(table, "%s\t%d\t%d %%\t%s\t%d %%\n", shortened(name), t.writes, 100*t.writes/w.shown.writes,
-				view.Bytes(t.bytes), 100*t.bytes/max(1, w.shown.bytes))
+			fmt.Fprintf(table, "%s\t%d\t%d %%\t%s\t%d %%\n", shortened(undo.Quote([]byte(name))), t.writes,
+				100*t.writes/w.shown.writes, view.Bytes(t.bytes), 100*t.bytes/max(1, w.shown.bytes))
 		}
 	}
 	section("WRITTEN PREFIX", w.prefixes, min(rows, hotKeys))
@@ -145,11 +146,11 @@ func writeWrites(out io.Writer, w writes, rows int) {
 	_ = table.Flush() // the terminal is gone
 }
 
-// shortened makes a key fit into a table.
+// shortened makes an escaped key fit into a table. It keeps the end, where similar keys usually differ.
 func shortened(key string) string {
-	const longest = 80
-	if runes := []rune(view.Clean(key)); len(runes) > longest {
-		return string(runes[:longest]) + "..."
+	const head, tail = 56, 24
+	if runes := []rune(key); len(runes) > head+tail {
+		return string(runes[:head]) + "..." + string(runes[len(runes)-tail+len("..."):])
 	}
-	return view.Clean(key)
+	return key
 }
