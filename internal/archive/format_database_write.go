@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -14,15 +15,23 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// batchBytes is how much is written in one transaction of the database.
-const batchBytes = 8 << 20
+const (
+	// batchBytes is how much is written in one transaction of the database.
+	batchBytes = 8 << 20
+	// maxMoved is the most uncommitted entries that another may go in front of. bbolt splits a node only at a commit, so
+	// each such insertion moves all of them (node.go, put).
+	maxMoved = 1024
+)
 
 // database is a database that is being written, in key order where possible.
 type database struct {
-	path    string
-	file    *bolt.DB
-	tx      *bolt.Tx
-	pending int
+	path string
+	file *bolt.DB
+	tx   *bolt.Tx
+	// pending is the bytes in the transaction, and entries its puts.
+	pending, entries int
+	lastBucket       string
+	lastKey          []byte
 }
 
 func newDatabase(path string) (*database, error) {
@@ -64,7 +73,7 @@ func (d *database) beginTx() (err error) {
 	if d.tx, err = d.file.Begin(true); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}
-	d.pending = 0
+	d.pending, d.entries = 0, 0
 	return nil
 }
 
@@ -76,6 +85,10 @@ func (d *database) ensureBucket(name string) error {
 }
 
 func (d *database) put(bucket string, key, value []byte) error {
+	if err := d.commitIfUnordered(bucket, key); err != nil {
+		return err
+	}
+	d.entries++
 	b := d.tx.Bucket([]byte(bucket))
 	if b == nil {
 		var err error
@@ -112,11 +125,26 @@ func (d *database) freeBytes() int64 {
 }
 
 // commitIfLarge commits the transaction when it has grown large.
-func (d *database) commitIfLarge(bytes int) error {
-	d.pending += bytes
+func (d *database) commitIfLarge(size int) error {
+	d.pending += size
 	if d.pending < batchBytes {
 		return nil
 	}
+	return d.commit()
+}
+
+// commitIfUnordered commits before a key that may go in front of many others. Keys in order keep their large
+// transactions, because each commit writes the whole list of free pages.
+func (d *database) commitIfUnordered(bucket string, key []byte) error {
+	ordered := bucket == d.lastBucket && bytes.Compare(key, d.lastKey) > 0
+	d.lastBucket, d.lastKey = bucket, append(d.lastKey[:0], key...)
+	if ordered || d.entries <= maxMoved {
+		return nil
+	}
+	return d.commit()
+}
+
+func (d *database) commit() error {
 	if err := d.tx.Commit(); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash"
 	"hash/crc32"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -285,7 +286,7 @@ func (f *folding) hashLog(ctx context.Context) error {
 // writeLeases records the leases of all keys. Without its lease, a key would never expire.
 func (f *folding) writeLeases() error {
 	return datadir.View(f.base, func(tx *bolt.Tx) error {
-		for id := range f.chosen.leases {
+		for _, id := range slices.Sorted(maps.Keys(f.chosen.leases)) {
 			key := binary.BigEndian.AppendUint64(nil, uint64(id))
 			record := tx.Bucket([]byte(datadir.LeaseBucket)).Get(key)
 			// A full copy that was folded before the log had the TTL holds only fallbackTTL.

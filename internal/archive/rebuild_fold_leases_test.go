@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"errors"
 	"path/filepath"
 	"testing"
 
@@ -43,4 +44,21 @@ func TestWriteLeases_LateTTLReplacesOnlyPlaceholder(t *testing.T) {
 		}
 		return nil
 	}))
+}
+
+// In any other order, each commit would write a page for nearly every lease.
+func TestWriteLeases_InOrder(t *testing.T) {
+	t.Parallel()
+	base := emptyDatabase(t)
+	if err := errors.Join(base.ensureBucket(datadir.LeaseBucket), base.finishSnapshot()); err != nil {
+		t.Fatal(err)
+	}
+	f := &folding{base: base.path, out: emptyDatabase(t), chosen: selection{leases: map[int64]bool{}}}
+	for id := range int64(10 * maxMoved) {
+		f.chosen.leases[id+1] = true
+	}
+	before := f.out.tx.ID()
+	if err := f.writeLeases(); err != nil || f.out.tx.ID() != before {
+		t.Errorf("it took %d commits (%v), want none", f.out.tx.ID()-before, err)
+	}
 }
