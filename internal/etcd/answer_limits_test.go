@@ -66,7 +66,7 @@ func TestHashWrite_DeletionOfManyKeys(t *testing.T) {
 		events := slices.Repeat([]*mvccpb.Event{{Kv: &mvccpb.KeyValue{Key: []byte("z")}}}, 1+others)
 		events[0] = &mvccpb.Event{Kv: &mvccpb.KeyValue{Key: []byte(first)}}
 		c := clientOf(t, &server{address: answering(t, map[string]proto.Message{
-			pb.Watch_Watch_FullMethodName: &pb.WatchResponse{Fragment: true, Events: events},
+			pb.Watch_Watch_FullMethodName: &pb.WatchResponse{Events: events},
 		})})
 		eventually(t, func() error { return c.Read(t.Context()) })
 		hash, err := c.HashWrite(t.Context(), 1)

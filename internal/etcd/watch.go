@@ -9,6 +9,9 @@ import (
 
 // OpenWatch opens a stream with one watch. It uses the protocol directly, because the client's watcher resumes
 // automatically, at a revision where etcd does not report that some changes are gone.
+//
+// Ask for fragments only if the events are large. etcd measures a fragment again after each event that it adds
+// (v3rpc/watch.go, sendFragments). That takes a minute for 50,000 deletions, and continues after the watch has ended.
 func OpenWatch(
 	ctx context.Context, client etcdserverpb.WatchClient, watch *etcdserverpb.WatchCreateRequest, o ...grpc.CallOption,
 ) (etcdserverpb.Watch_WatchClient, error) {

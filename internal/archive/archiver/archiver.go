@@ -33,9 +33,6 @@ const (
 	askTimeout  = 10 * time.Second
 	// drainTime is how long the last revisions may take to reach the store when the archiver shuts down.
 	drainTime = 20 * time.Second
-	// maxBehind is the most revisions that a watch fetches, because a member that sends more responds slowly to other
-	// clients. A full copy contains them too.
-	maxBehind = 15_000
 )
 
 // Options configure an Archiver.
@@ -84,8 +81,9 @@ type Archiver struct {
 	due        string
 	full       archive.Full // the newest
 	background backgroundCopy
-	// version is the minor version that the cluster ran at the last poll.
+	// version is the minor version that the cluster ran at the last poll, and size the bytes that its database used.
 	version string
+	size    int64
 	// avoided are names of objects that are damaged in the store.
 	avoided  []string
 	open     *archive.SegmentWriter
@@ -105,6 +103,8 @@ type Archiver struct {
 	refused sync.Map
 	// metMinority reports whether the last attempt to watch failed because of such a member.
 	metMinority bool
+	// oversized counts the responses that were too large since a watch last delivered a new revision.
+	oversized int
 
 	mu       sync.Mutex
 	state    report.State
@@ -162,6 +162,10 @@ func (a *Archiver) handleWatchError(err error) {
 	switch {
 	case err == nil:
 		return
+	case errors.Is(err, errTooLarge):
+		a.gap = err.Error()
+		a.oversized++
+		return // nothing has failed
 	case errors.Is(err, errDiverged):
 		a.closeLineage()
 	case errors.Is(err, errGap):
@@ -196,6 +200,8 @@ func (a *Archiver) followCluster(ctx context.Context) error {
 		a.gap = "the archive is new"
 	case behind > maxBehind:
 		a.gap = fmt.Sprintf("the archive is %d revisions behind", behind)
+	case behind > fewRevisions && a.hasDatabaseGrown(ctx):
+		a.gap = "the database has grown by more than a watch can fetch"
 	}
 	if a.gap != "" {
 		if err := a.beginWithCopy(ctx, revision); err != nil {

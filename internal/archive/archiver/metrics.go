@@ -15,6 +15,7 @@ const (
 	compactMetric        = "etcd_debugging_mvcc_compact_revision"
 	compactionsMetric    = "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds"
 	batchesMetric        = "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds"
+	sizeMetric           = "etcd_mvcc_db_total_size_in_use_in_bytes"
 	isLeaderMetric       = "etcd_server_is_leader"
 	hasLeaderMetric      = "etcd_server_has_leader"
 	metricsTimeout       = 5 * time.Second
@@ -24,6 +25,7 @@ const (
 type memberMetrics struct {
 	authentication uint64
 	version        string // of the cluster, as in 3.6
+	size           int64
 	compaction     compaction
 	// isLeader and hasLeader are 0 or 1.
 	isLeader, hasLeader int64
@@ -60,6 +62,7 @@ func parseMetrics(families map[string]*dto.MetricFamily) memberMetrics {
 	}
 	m := memberMetrics{
 		authentication: uint64(only(authenticationMetric).GetGauge().GetValue()),
+		size:           int64(only(sizeMetric).GetGauge().GetValue()),
 		isLeader:       int64(only(isLeaderMetric).GetGauge().GetValue()),
 		hasLeader:      int64(only(hasLeaderMetric).GetGauge().GetValue()),
 		compaction: compaction{

@@ -13,11 +13,12 @@ import (
 // pollInterval is how often the members' metrics are read.
 const pollInterval = 15 * time.Second
 
-// facts are what no watch reports: changes to users and roles, a new minor version of the cluster, and compactions,
-// whose hash the members remember.
+// facts are what no watch reports: changes to users and roles, a new minor version of the cluster, the database's
+// size, and compactions, whose hash the members remember.
 type facts struct {
 	authentication uint64
 	version        string
+	size           int64
 	hash           *archive.Hash
 }
 
@@ -32,6 +33,7 @@ func (a *Archiver) pollMetrics(ctx context.Context, out chan<- facts) {
 		seen, f.hash = a.hashes.pollMembers(ctx, a.Client, a.Metrics)
 		for _, m := range seen {
 			f.authentication = max(f.authentication, m.authentication)
+			f.size = max(f.size, m.size)
 			f.version = cmp.Or(f.version, m.version)
 		}
 		select {
@@ -49,6 +51,7 @@ func (a *Archiver) pollMetrics(ctx context.Context, out chan<- facts) {
 
 // applyFacts decides whether a new full copy is due.
 func (a *Archiver) applyFacts(f facts) {
+	a.size = cmp.Or(f.size, a.size)
 	if f.hash != nil {
 		a.hash = f.hash
 	}

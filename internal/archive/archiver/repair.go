@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -155,7 +156,7 @@ func (a *Archiver) fillHole(ctx context.Context, lineage archive.Lineage, h repo
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairTime)
 	defer cancel()
-	stream, err := watchFrom(ctx, a.Client.ActiveConnection(), h.First-1)
+	stream, err := watchFrom(ctx, a.Client.ActiveConnection(), h.First-1, math.MaxInt32)
 	if err != nil {
 		return err
 	}

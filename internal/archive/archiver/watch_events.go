@@ -25,10 +25,9 @@ var errDiverged = errors.New("the cluster's history differs from the archived on
 type follower struct {
 	cluster uint64
 	last    archive.Revision // without events when they are not known
-	pending []*mvccpb.Event
 }
 
-// addResponse returns the revisions that an answer completes.
+// addResponse returns the revisions in a response.
 func (f *follower) addResponse(r *etcdserverpb.WatchResponse) ([]archive.Revision, error) {
 	switch {
 	case r.GetHeader().GetClusterId() != f.cluster:
@@ -38,35 +37,33 @@ func (f *follower) addResponse(r *etcdserverpb.WatchResponse) ([]archive.Revisio
 			errGap, r.GetCompactRevision(), f.last.Number)
 	case r.GetCanceled():
 		return nil, fmt.Errorf("etcd canceled the watch: %s", r.GetCancelReason())
-	}
-	f.pending = append(f.pending, r.GetEvents()...)
-	if r.GetFragment() || r.GetCreated() {
+	case r.GetCreated():
 		return nil, nil
 	}
-	if at := r.GetHeader().GetRevision(); len(f.pending) == 0 && at > f.last.Number {
+	if at := r.GetHeader().GetRevision(); len(r.GetEvents()) == 0 && at > f.last.Number {
 		return nil, fmt.Errorf("%w: etcd reports progress up to revision %d, but the last one received is %d", errGap, at,
 			f.last.Number)
 	}
-	return f.groupEvents()
+	return f.groupEvents(r.GetEvents())
 }
 
-// groupEvents groups the pending events. The events of one revision arrive together and in order.
-func (f *follower) groupEvents() ([]archive.Revision, error) {
+// groupEvents groups the events of a response. The events of one revision arrive together and in order.
+func (f *follower) groupEvents(events []*mvccpb.Event) ([]archive.Revision, error) {
 	var done []archive.Revision
-	for len(f.pending) > 0 {
-		r := archive.Revision{Number: f.pending[0].GetKv().GetModRevision()}
-		n := slices.IndexFunc(f.pending, func(e *mvccpb.Event) bool { return e.GetKv().GetModRevision() != r.Number })
+	for len(events) > 0 {
+		r := archive.Revision{Number: events[0].GetKv().GetModRevision()}
+		n := slices.IndexFunc(events, func(e *mvccpb.Event) bool { return e.GetKv().GetModRevision() != r.Number })
 		if n < 0 {
-			n = len(f.pending)
+			n = len(events)
 		}
-		for _, e := range f.pending[:n] {
+		for _, e := range events[:n] {
 			event, err := archive.NewEvent(e)
 			if err != nil {
 				return nil, err
 			}
 			r.Events = append(r.Events, event)
 		}
-		f.pending = f.pending[n:]
+		events = events[n:]
 		switch {
 		case r.Number == f.last.Number && len(f.last.Events) > 0 && !sameEvents(r, f.last):
 			return nil, fmt.Errorf("%w: revision %d has different content", errDiverged, r.Number)

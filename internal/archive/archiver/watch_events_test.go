@@ -3,6 +3,7 @@ package archiver
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -24,27 +25,21 @@ func put(revision int64, key string) *mvccpb.Event {
 	return &mvccpb.Event{Kv: &mvccpb.KeyValue{Key: []byte(key), ModRevision: revision, Version: 1}}
 }
 
-// A revision stays complete wherever etcd splits a watch response.
-func TestFollower_FragmentedResponses(t *testing.T) {
+// A revision stays complete however many others share its response.
+func TestFollower_GroupsEvents(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		var events []*mvccpb.Event
+		var written [][]*mvccpb.Event
 		want := map[int64]int{}
 		last := rapid.Int64Range(2, 9).Draw(t, "last")
 		for r := int64(2); r <= last; r++ {
 			want[r] = rapid.IntRange(1, 5).Draw(t, "events")
-			for i := range want[r] {
-				events = append(events, put(r, fmt.Sprint(i)))
-			}
+			written = append(written, slices.Repeat([]*mvccpb.Event{put(r, "key")}, want[r]))
 		}
 		f := &follower{cluster: testCluster, last: archive.Revision{Number: 1}}
 		got := map[int64]int{}
-		for len(events) > 0 {
-			n := rapid.IntRange(1, len(events)).Draw(t, "cut")
-			a := answer(last, events[:n]...)
-			events = events[n:]
-			a.Fragment = len(events) > 0
-			revisions, err := f.addResponse(a)
+		for batch := range slices.Chunk(written, rapid.IntRange(1, len(written)).Draw(t, "batch")) {
+			revisions, err := f.addResponse(answer(last, slices.Concat(batch...)...))
 			if err != nil {
 				t.Fatal(err)
 			}

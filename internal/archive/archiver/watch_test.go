@@ -50,7 +50,7 @@ func TestWatchFrom_RefusalBeforeTheRequestKeepsItsCause(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	stream, err := watchFrom(t.Context(), conn, 1)
+	stream, err := watchFrom(t.Context(), conn, 1, maxResponse)
 	if err == nil {
 		_, err = stream.Recv()
 	}
