@@ -93,6 +93,9 @@ func writeOf(r Revision, e Event) query.Key {
 
 func (a answer) sendWrites(r Revision, _ []Stretch) error {
 	for _, e := range r.Events {
+		if !e.Deleted && a.PutsUntil > 0 && r.Number > a.PutsUntil {
+			continue
+		}
 		if key := keyOf(e.Record); a.Keys.Contains(key) && bytes.HasSuffix(key, a.Suffix) {
 			if err := a.to.Send(query.Message{Key: new(writeOf(r, e))}); err != nil {
 				return err

@@ -38,6 +38,8 @@ type Request struct {
 	Span     Span      `json:"span,omitzero"`
 	// Suffix limits KindWrites to the keys that end with it.
 	Suffix []byte `json:"suffix,omitempty"`
+	// PutsUntil, unless it is 0, lets KindWrites leave out the puts of later revisions.
+	PutsUntil int64 `json:"putsUntil,omitempty"`
 }
 
 // Range is all keys with a prefix, or one key.

@@ -2,6 +2,7 @@ package undo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,8 @@ type History struct {
 	parts   []part
 	// current is the last revision of the cluster, or of the other history that was selected.
 	current int64
+	// putsUntil, unless it is 0, lets readWrites leave out the puts of later revisions.
+	putsUntil int64
 }
 
 // source is where the changes of some revisions come from.
@@ -241,9 +244,10 @@ func (h *History) readWrites(ctx context.Context, suffix []byte, each func(query
 		switch p.source {
 		case fromArchive:
 			q := query.Request{Kind: query.KindWrites, Lineage: h.Log.Lineage, Keys: h.Keys, Span: p.Span, Suffix: suffix}
+			q.PutsUntil = h.putsUntil
 			writes = ask(ctx, h.cluster, q, func(m query.Message) *query.Key { return m.Key })
 		case fromEtcd:
-			writes = h.cluster.writesInEtcd(ctx, h.Keys, p.Span)
+			writes = h.cluster.writesWithPutsUntil(ctx, h.Keys, p.Span, cmp.Or(h.putsUntil, p.Last))
 		case gone, skipped:
 			continue
 		}

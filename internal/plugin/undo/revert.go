@@ -33,7 +33,7 @@ type mistake struct {
 	between map[string]query.Key
 }
 
-// note takes all writes from the first reverted revision on, in order.
+// note takes the writes from the first reverted revision on, in order. After the last one, the deletions are enough.
 func (m *mistake) note(w query.Key) {
 	id := idOf(w.Key)
 	if m.Revert.contains(w.ModRevision) && (!m.OnlyDeletions || w.Version == 0) {
@@ -167,6 +167,9 @@ func readMistake(ctx context.Context, h *History, p *Plan) (*mistake, error) {
 		}
 		p.warn("the changes of %s are no longer available. A key that was created and deleted again in them comes back.",
 			gaps.phrase())
+	} else {
+		// The present shows a later put, unless a deletion followed it. A busy key's values can be gigabytes.
+		h.putsUntil = p.Revert.last()
 	}
 	m := &mistake{
 		Request: p.Request, limit: h.cluster.fewKeys,
