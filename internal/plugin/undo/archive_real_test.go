@@ -4,6 +4,7 @@ package undo
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -208,6 +209,25 @@ func TestArchive_BadAnswerIsNoPlan(t *testing.T) {
 		}
 		w.refuses(Request{Keys: under("/app/"), To: Target{Revision: 2}, DeleteNew: true}, want)
 	}
+}
+
+func TestArchive_RevertStaysInItsPrefix(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, scope.EtcdMinor())
+	created := w.put("/other", "v")
+	w.compact(created)
+	own := query.History{Lineage: "l", Own: true}
+	w.Archive = func(_ context.Context, q query.Request, out io.Writer) error {
+		answers := map[query.Kind]query.Message{
+			query.KindLog:    {Log: &query.Log{History: own, Spans: []query.Span{{First: created, Last: created}}}},
+			query.KindFind:   {Found: &query.Found{History: own, Revision: created - 1}},
+			query.KindState:  {Progress: &query.Progress{}},
+			query.KindWrites: {Key: &query.Key{Key: []byte("/other"), ModRevision: created, Version: 1}},
+		}
+		to := query.NewWriter(out)
+		return errors.Join(to.Send(answers[q.Kind]), to.Send(query.Message{End: true}))
+	}
+	w.refuses(revert("/app/", created, created), "outside the prefix")
 }
 
 func TestArchive_Revert(t *testing.T) {

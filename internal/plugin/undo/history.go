@@ -252,6 +252,9 @@ func (h *History) readWrites(ctx context.Context, suffix []byte, each func(query
 			continue
 		}
 		err := writes(func(w query.Key) error {
+			if !h.Keys.Contains(w.Key) { // a revert would read it by name, and write it
+				return fmt.Errorf("the key %s is outside the prefix", Quote(w.Key))
+			}
 			if bytes.HasSuffix(w.Key, suffix) {
 				each(w)
 			}
