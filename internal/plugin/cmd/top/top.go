@@ -122,7 +122,7 @@ func topData(ctx context.Context, p *cli.Plugin, c view.Cluster, o topOptions, f
 func writeData(
 	ctx context.Context, p *cli.Plugin, etcd *clientv3.Client, c view.Cluster, o topOptions, from view.Member,
 ) error {
-	groups, unread := groupsOf(ctx, etcd, &o, largestPage(from))
+	groups, unread := groupsOf(ctx, etcd, &o, from)
 	if unread != nil && len(groups) == 0 && !errors.Is(unread, context.DeadlineExceeded) {
 		return unread
 	}

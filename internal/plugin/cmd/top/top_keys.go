@@ -24,8 +24,8 @@ import (
 const (
 	// mostGroups limits the number of samples.
 	mostGroups = 1000
-	// sampled is the number of values per group from which its size is estimated, for up to mostSamples groups at once.
-	sampled, mostSamples = 20, 32
+	// sampled is the number of values per group from which its size is estimated, for several groups at once.
+	sampled, fewSamples, mostSamples = 20, 8, 32
 	// A page has smallPage to largePage keys, without values.
 	smallPage, largePage = 128, 50_000
 	// findTime bounds the search for groups, and keysTime their samples too. The rest of dataTime is for other sections.
@@ -40,22 +40,27 @@ type group struct {
 	keys, bytes, leased int64
 }
 
-// largestPage is how many keys a member may be asked for. Before 3.7, etcd holds their values in memory even if it
-// sends none (storage/mvcc/kvstore_txn.go, FastKeysOnly), and one page could have all values of the database.
-func largestPage(m view.Member) int64 {
+// largestReads returns how many keys and samples a member may be asked for at once, because one response could have all
+// values of the database. Before 3.7, etcd loads even those it omits (storage/mvcc/kvstore_txn.go, FastKeysOnly).
+func largestReads(m view.Member) (page int64, samples int) {
 	const harmless = 256 << 20
-	if releases.Older("3.6", releases.Minor(m.Version)) || (m.Database != nil && m.Database.InUse <= harmless) {
-		return largePage
+	switch {
+	case m.Database != nil && m.Database.InUse <= harmless:
+		return largePage, mostSamples
+	case releases.Older("3.6", releases.Minor(m.Version)):
+		return largePage, fewSamples
+	default:
+		return smallPage, fewSamples
 	}
-	return smallPage
 }
 
 // groupsOf measures the groups with serializable reads, and may lower the depth. With an error, it has the first ones.
-func groupsOf(ctx context.Context, etcd clientv3.KV, o *topOptions, largest int64) ([]group, error) {
+func groupsOf(ctx context.Context, etcd clientv3.KV, o *topOptions, from view.Member) ([]group, error) {
 	ctx, cancel := context.WithTimeout(ctx, keysTime)
 	defer cancel()
-	prefixes, notFound := findPrefixes(ctx, etcd, o, largest)
-	groups, notSampled := sampleGroups(ctx, etcd, prefixes)
+	page, samples := largestReads(from)
+	prefixes, notFound := findPrefixes(ctx, etcd, o, page)
+	groups, notSampled := sampleGroups(ctx, etcd, prefixes, samples)
 	return groups, access.ExplainAuth(cmp.Or(notSampled, notFound))
 }
 
@@ -130,8 +135,8 @@ func endOf(prefix string) string {
 }
 
 // sampleGroups measures the groups in transactions, which grow while the values are small.
-func sampleGroups(ctx context.Context, etcd clientv3.KV, prefixes []string) (groups []group, _ error) {
-	for n, most := 1, mostSamples; len(groups) < len(prefixes); {
+func sampleGroups(ctx context.Context, etcd clientv3.KV, prefixes []string, most int) (groups []group, _ error) {
+	for n := 1; len(groups) < len(prefixes); {
 		var reads []clientv3.Op
 		for _, p := range prefixes[len(groups):min(len(groups)+n, len(prefixes))] {
 			reads = append(reads,

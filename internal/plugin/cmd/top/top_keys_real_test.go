@@ -97,7 +97,7 @@ func TestGroupsOf_Cost(t *testing.T) {
 			etcd, o := server.Client(), topOptions{prefix: "/" + name + "/", depth: 2}
 			fill(t, etcd, o.prefix+c.format, c.keys, c.prefixes, 1, 128)
 			m := metered(etcd)
-			groups, err := groupsOf(t.Context(), etcd, &o, largePage)
+			groups, err := groupsOf(t.Context(), etcd, &o, view.Member{Database: &view.Database{}})
 			if !errors.Is(err, c.err) || len(groups) != c.groups || o.depth != c.depth {
 				t.Fatalf("got %d groups at depth %d (%v), want %d at %d", len(groups), o.depth, err, c.groups, c.depth)
 			}
@@ -120,9 +120,24 @@ func TestGroupsOf_SamplesFitTheirLimits(t *testing.T) {
 	fill(t, etcd, "/large/%d/%02d", 30, 3, 1<<20, 1)
 	fill(t, etcd, "/small/%02d/%02d", 20, 20, 1, 3)
 	m := metered(etcd)
-	groups, err := groupsOf(t.Context(), etcd, &topOptions{depth: 2}, largePage)
+	groups, err := groupsOf(t.Context(), etcd, &topOptions{depth: 2}, view.Member{Database: &view.Database{}})
 	if err != nil || len(groups) != 23 || m.largest > mostBytes {
 		t.Errorf("got %d groups (%v) and a response of %d bytes, want 23 and at most %d", len(groups), err, m.largest, mostBytes)
+	}
+}
+
+// Small values let the transactions grow, and say nothing about the groups that follow.
+func TestGroupsOf_LargeValuesAfterSmallOnes(t *testing.T) {
+	t.Parallel()
+	const size = 1 << 10
+	etcd := etcdtest.Start(t, scope.EtcdMinor(), t.TempDir()+"/data").Client()
+	fill(t, etcd, "/a/%02d/%02d", 21, 21, 1, 128)
+	fill(t, etcd, "/b/%02d/%03d", mostSamples*sampled, mostSamples, size, 128)
+	m, large := metered(etcd), view.Member{Version: "3.7.5", Database: &view.Database{InUse: 1 << 30}}
+	groups, err := groupsOf(t.Context(), etcd, &topOptions{depth: 2}, large)
+	// With etcd's largest values, 170 are 255 MiB.
+	if err != nil || len(groups) != 21+mostSamples || m.largest > 170*size {
+		t.Errorf("got %d groups (%v) and about %d values in one response, want at most 170", len(groups), err, m.largest/size)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/plugin/view"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
@@ -43,7 +44,7 @@ func TestTopData_RealEtcd(t *testing.T) {
 			if w := read(""); w.keys["/app/hot"].writes != 30 || w.prefixes["/quiet/"].writes != 30 {
 				t.Errorf("got %+v, want 30 writes each of /app/hot and under /quiet/", w)
 			}
-			groups, err := groupsOf(t.Context(), etcd, &topOptions{depth: 2}, largePage)
+			groups, err := groupsOf(t.Context(), etcd, &topOptions{depth: 2}, view.Member{})
 			if err != nil || len(groups) != 2 || groups[0].prefix != "/app/hot" || groups[1].keys != 30 {
 				t.Errorf("the groups are %v (%v), want /app/hot, and the 30 keys under /quiet/ as one", groups, err)
 			}

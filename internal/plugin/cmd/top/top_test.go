@@ -141,7 +141,7 @@ func TestTables_EscapeAndShortenKeys(t *testing.T) {
 	}
 }
 
-func TestLargestPage_SparesTheMemoryOfOlderReleases(t *testing.T) {
+func TestLargestReads_SparesTheMemoryOfOlderReleases(t *testing.T) {
 	small, large := &view.Database{InUse: 100 << 20}, &view.Database{InUse: 1 << 30}
 	for _, c := range []struct {
 		member view.Member
@@ -152,7 +152,7 @@ func TestLargestPage_SparesTheMemoryOfOlderReleases(t *testing.T) {
 		{view.Member{Version: "3.6.18", Database: large}, smallPage},
 		{view.Member{}, smallPage},
 	} {
-		if got := largestPage(c.member); got != c.want {
+		if got, _ := largestReads(c.member); got != c.want {
 			t.Errorf("etcd %q with %+v: got %d, want %d", c.member.Version, c.member.Database, got, c.want)
 		}
 	}
