@@ -48,6 +48,9 @@ func hashInTurn(ctx context.Context, targets []target, method state.HashMethod, 
 	found := hashes{}
 	for _, t := range targets {
 		h, err := t.computeHash(ctx, method, revision)
+		if method == state.HashOneWrite && errors.Is(err, etcd.ErrAnswerTooLarge) {
+			return reachedRevisions(ctx, targets, revision)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("hash the data: %w", err)
 		}
@@ -55,6 +58,19 @@ func hashInTurn(ctx context.Context, targets []target, method state.HashMethod, 
 		if h.Compacted != found[targets[0].process].Compacted {
 			return nil, errCompactedMeanwhile
 		}
+	}
+	return found, nil
+}
+
+// reachedRevisions stands in for a write that is too large to read, so that a member that lacks it is still found.
+func reachedRevisions(ctx context.Context, targets []target, revision int64) (hashes, error) {
+	found := hashes{}
+	for _, t := range targets {
+		reached, err := t.catchUp(ctx, revision)
+		if err != nil {
+			return nil, fmt.Errorf("compare the revisions: %w", err)
+		}
+		found[t.process] = state.Hash{Revision: reached}
 	}
 	return found, nil
 }

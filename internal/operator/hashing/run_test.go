@@ -27,7 +27,7 @@ func TestComparisonRetry_BacksOff(t *testing.T) {
 type replica struct {
 	etcd.Client
 	revision, pending, compacted, skipped int64
-	readErr                               error
+	readErr, writeErr                     error
 }
 
 func (r *replica) Read(context.Context) error {
@@ -48,7 +48,7 @@ func (r *replica) Compacted(_ context.Context, revision int64) (bool, error) {
 }
 
 func (r *replica) HashWrite(_ context.Context, revision int64) (uint32, error) {
-	return uint32(revision + r.skipped), nil
+	return uint32(revision + r.skipped), r.writeErr
 }
 
 // pairWith returns a member at revision 9, and the other one.
@@ -69,6 +69,18 @@ func TestHashInTurn_OneWriteUnderLoad(t *testing.T) {
 		got, err := hashInTurn(t.Context(), pairWith(&row.other), state.HashOneWrite, 9)
 		if got.allEqual() == row.differs || !errors.Is(err, row.other.readErr) {
 			t.Errorf("%s: got %v and the error %v", name, got, err)
+		}
+	}
+}
+
+// After a mass deletion in an idle cluster, no later sample has a smaller revision to read.
+func TestHashInTurn_WriteTooLargeToRead(t *testing.T) {
+	for pending, differs := range map[int64]bool{0: true, 1: false, 5: false} {
+		large := target{process{member: 3}, &replica{revision: 9, writeErr: etcd.ErrAnswerTooLarge}, 9}
+		targets := slices.Insert(pairWith(&replica{revision: 8, pending: pending}), 1, large)
+		got, err := hashInTurn(t.Context(), targets, state.HashOneWrite, 9)
+		if err != nil || got.allEqual() == differs {
+			t.Errorf("with %d pending writes, got %v and the error %v, want a difference: %t", pending, got, err, differs)
 		}
 	}
 }
