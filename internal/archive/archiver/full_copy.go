@@ -23,7 +23,7 @@ import (
 // last archived one, the copy contains them all. They go into the log, and there is no gap. Otherwise the copy goes
 // into the outbox, ahead of the log, which cannot be restored without it.
 func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
-	if size := a.outbox.measureSize(ctx); size.total > a.Buffer {
+	if size := a.outbox.measureSize(ctx); size.total > a.Buffer && !a.hasLastRevision(ctx) {
 		return errBufferFull(size.total)
 	}
 	a.cancelCopy()
@@ -51,6 +51,15 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 	a.witness.Skip(f.Revision)
 	a.gap = ""
 	return nil
+}
+
+// hasLastRevision reports whether etcd has not compacted the last archived revision. A copy then stays out of the
+// outbox, and must not wait for the upload of another, during which etcd could compact.
+func (a *Archiver) hasLastRevision(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	_, err := a.Client.Get(ctx, "\x00", clientv3.WithCountOnly(), clientv3.WithRev(a.last.Number))
+	return err == nil && a.last.Number > 0
 }
 
 func (a *Archiver) enqueueCopy(ctx context.Context, f archive.Full, path string) error {

@@ -93,3 +93,27 @@ func TestArchiver_LargeResponses(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+// The log must not wait for that upload, or a compaction would leave a gap.
+func TestArchiver_LargeResponseWhileFirstCopyIsUploaded(t *testing.T) {
+	t.Parallel()
+	d := archivedLargeDatabase(t)
+	receives := func(op clientv3.Op) int64 {
+		t.Helper()
+		r, err := d.etcd.Txn(t.Context()).Then(op).Commit()
+		if err != nil {
+			t.Fatal(err)
+		}
+		etcdtest.Until(t, "the revision is received", func() bool { return d.State().Received >= r.Header.Revision })
+		return r.Header.Revision
+	}
+	for i := range maxResponse>>20 + 1 {
+		receives(clientv3.OpPut(fmt.Sprint("/long/", strings.Repeat("k", 1<<20), i), ""))
+	}
+	receives(clientv3.OpDelete("/long/", clientv3.WithPrefix()))
+	if _, err := d.etcd.Compact(t.Context(), receives(clientv3.OpPut("/next", ""))); err != nil {
+		t.Fatal(err)
+	}
+	d.storage.results <- nil
+	d.restoresAll(1)
+}
