@@ -67,6 +67,7 @@ func TestDefault_Holds(t *testing.T) {
 		"nothing":                           {func(*observation) {}, ""},
 		"a stranger without a common name":  {func(o *observation) { o.users = append(o.users, withoutCommonName(user("other.b"))) }, ""},
 		"a user without a common name":      {func(o *observation) { o.users = append(o.users, withoutCommonName(user("admin.b"))) }, "admin/b"},
+		"a client user without permissions": {func(o *observation) { o.store.Users["client"] = nil }, "by hand"},
 		"an external CA that signs":         {func(o *observation) { o.clientCA.Signer.Key = false }, "external CA"},
 		"a replaced CA":                     {func(o *observation) { o.clientCA.Previous = &state.CA{} }, "external CA"},
 		"a member that trusts another CA":   {func(o *observation) { o.trusted = append(o.trusted, "other") }, "external CA"},

@@ -209,6 +209,11 @@ func TestAdvice_AuthDefaultHeld(t *testing.T) {
 		w.deleteUser("web")
 		w.hasAuthentication(true)
 	})
+	t.Run("until a pause ends", func(t *testing.T) {
+		w := held(t, func(w *advised) { w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }) })
+		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = nil })
+		w.hasAuthentication(true)
+	})
 	t.Run("by authentication that was enabled by hand", func(t *testing.T) {
 		w := held(t, func(w *advised) {
 			users, root := w.tenants.users(w.formed), []string{permissions.Root}
