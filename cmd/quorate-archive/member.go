@@ -6,13 +6,10 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
-	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/releases"
-	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/internal/etcd/takeover"
 )
@@ -30,7 +27,6 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 	etcdVersion := fs.String("etcd-version", "", "etcd version that will run on the data")
 	snapshot := fs.String("snapshot", "", "path of a snapshot file, to restore instead of an archive")
 	quota := fs.Int64("quota", 0, "the member's database quota in bytes")
-	readMinor := fs.Bool("read-minor", false, "only report the etcd minor version of the backup")
 	at, err := fs.parse()
 	if err != nil {
 		return err
@@ -38,9 +34,6 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 	if inspect.wanted {
 		inspect.target, inspect.work = o.target, job.Work
 		return inspect.run(ctx, at)
-	}
-	if *readMinor {
-		return o.reportMinor(ctx, at, *snapshot, job.Work)
 	}
 	job.Version = *etcdVersion
 	run := salvage.Run
@@ -50,15 +43,16 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 	}
 	job.Fill = func(ctx context.Context, near string) (data salvage.Data, err error) {
 		if *snapshot != "" {
-			data, err = fillFromSnapshot(ctx, at, *snapshot, job.Work)
-			data.Origin.Replaces = o.target.Replaces
+			data, err = o.fillFromSnapshot(ctx, at, *snapshot, near, job.Work, *quota)
 		} else {
 			data, err = o.fill(ctx, at, near, job.Work, *quota)
 		}
-		if o.startsEmpty(err) {
+		switch {
+		case o.startsEmpty(err) && o.readMinor:
+			return data, backupMinor("")
+		case o.startsEmpty(err):
 			return job.Blank(ctx)
-		}
-		if err != nil {
+		case err != nil:
 			return data, err
 		}
 		return data, o.usable(data.Database, *etcdVersion, *quota)
@@ -66,6 +60,9 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 	report, err := run(ctx, job)
 	if size, is := errors.AsType[outgrown](err); is {
 		return podresult.Write(podresult.SeedReport{Outgrown: int64(size)})
+	}
+	if minor, is := errors.AsType[backupMinor](err); is {
+		return podresult.Write(podresult.SeedReport{Minor: new(string(minor))})
 	}
 	if err != nil {
 		return err
@@ -83,33 +80,6 @@ func jobFlags(fs *flag.FlagSet, job *salvage.Job) {
 	fs.StringVar(&job.NewToken, "new-token", "", "token of the cluster")
 	fs.BoolVar(&job.DropLeasedKeys, "drop-leased-keys", false, "restore no lease, and no key that has one")
 	fs.Func("new-member-id", "member ID in hexadecimal", hexID(&job.NewMemberID))
-}
-
-// hasRoom reports whether a directory has room for the full copy and the new database at the same time. Neither is
-// larger than most: a database above the quota is refused.
-func hasRoom(dir string, most int64) bool {
-	var fs syscall.Statfs_t
-	if syscall.Statfs(dir, &fs) != nil {
-		return false
-	}
-	return fs.Bavail*uint64(fs.Bsize)/2 >= uint64(most)
-}
-
-// fillFromSnapshot does the same with a snapshot file. It may have to be unpacked twice: a volume has no room for that.
-func fillFromSnapshot(ctx context.Context, at place, snapshot, work string) (salvage.Data, error) {
-	storage, err := at.OpenFiles()
-	if err != nil {
-		return salvage.Data{}, err
-	}
-	return salvage.WithProgress(ctx, func(ctx context.Context) (salvage.Data, error) {
-		data := salvage.Data{Database: filepath.Join(work, "new.db"), Bump: salvage.RevisionBump}
-		file, err := archive.ReadSnapshot(ctx, progressing{storage}, snapshot, data.Database)
-		data.State = file.String()
-		if err == nil {
-			data.Digest, err = datadir.Digest(data.Database)
-		}
-		return data, err
-	})
 }
 
 // usable checks the version first, so that no volume is expanded for a database that is refused anyway.

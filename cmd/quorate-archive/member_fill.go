@@ -22,6 +22,9 @@ type fillOptions struct {
 	startIfEmpty bool
 	// maxQuota is the quota on the largest volume that the operator may give the member.
 	maxQuota int64
+	// readMinor and expectedMinor are set while the operator does not know the minor version of the backup.
+	readMinor     bool
+	expectedMinor string
 }
 
 // outgrown is the size of a database that needs a larger volume.
@@ -34,6 +37,8 @@ func (o *fillOptions) flags(fs *flag.FlagSet) {
 	fs.BoolVar(&o.startIfEmpty, "start-if-empty", false,
 		"wait until no archiver writes to the folder, and start without data if it holds no lineage")
 	fs.Int64Var(&o.maxQuota, "max-quota", 0, "report the size of a database above --quota, unless that is this large")
+	fs.BoolVar(&o.readMinor, "read-minor", false, "only report the etcd minor version of the backup")
+	fs.StringVar(&o.expectedMinor, "expect-minor", "", "do the same, unless the backup has this minor version")
 	fs.Func("cluster-id", "status.clusterID of the EtcdCluster that asks for the restore", hexID(&o.target.Cluster))
 	fs.Func("replaces", "spec.restore.replaces of that EtcdCluster", hexID(&o.target.Replaces))
 }
@@ -59,6 +64,9 @@ func (o *fillOptions) fillFrom(
 	return salvage.WithProgress(ctx, func(ctx context.Context) (data salvage.Data, err error) {
 		began := clock.Now(ctx)
 		point, err := archive.Find(ctx, storage, o.target)
+		if err == nil {
+			err = o.checkMinor(func() (string, error) { return point.Minor(ctx, storage) })
+		}
 		if err != nil {
 			return data, err
 		}

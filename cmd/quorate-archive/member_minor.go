@@ -1,52 +1,20 @@
 package main
 
-import (
-	"context"
+// backupMinor ends a restore before it has written a data directory, so that the operator can select a release for a
+// backup of this etcd minor version.
+type backupMinor string
 
-	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/podresult"
-	"github.com/quorate/quorate/internal/etcd/salvage"
-)
+func (m backupMinor) Error() string { return "the backup is from etcd " + string(m) }
 
-// reportMinor reports the etcd minor version of the backup. It waits and refuses like the restore that follows it.
-func (o *fillOptions) reportMinor(ctx context.Context, at place, snapshot, work string) (err error) {
-	var minor string
-	if snapshot != "" {
-		minor, err = snapshotMinor(ctx, at, snapshot, work)
-	} else {
-		minor, err = o.archiveMinor(ctx, at, work)
+// checkMinor returns a backupMinor if the operator has asked for it, or expects another one.
+// Invariant: a release that was only a guess restores no backup of another minor version.
+func (o *fillOptions) checkMinor(read func() (string, error)) error {
+	if !o.readMinor && o.expectedMinor == "" {
+		return nil
 	}
-	if err != nil && !o.startsEmpty(err) {
-		return err
+	minor, err := read()
+	if err == nil && (o.readMinor || minor != o.expectedMinor) {
+		return backupMinor(minor)
 	}
-	return podresult.Write(podresult.SeedReport{Minor: &minor})
-}
-
-// snapshotMinor has to download the file, which has no description.
-func snapshotMinor(ctx context.Context, at place, snapshot, work string) (string, error) {
-	data, err := fillFromSnapshot(ctx, at, snapshot, work)
-	if err != nil {
-		return "", err
-	}
-	return archive.NeededMinor(data.Database)
-}
-
-func (o *fillOptions) archiveMinor(ctx context.Context, at place, work string) (string, error) {
-	storage, err := at.Open()
-	if err != nil {
-		return "", err
-	}
-	storage = archive.CacheDescriptions(progressing{storage})
-	if o.startIfEmpty {
-		if err := awaitQuiet(ctx, storage, work); err != nil {
-			return "", err
-		}
-	}
-	return salvage.WithProgress(ctx, func(ctx context.Context) (string, error) {
-		point, err := archive.Find(ctx, storage, o.target)
-		if err != nil {
-			return "", err
-		}
-		return point.Minor(ctx, storage)
-	})
+	return err
 }

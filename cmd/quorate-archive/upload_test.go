@@ -14,7 +14,6 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/quorate/quorate/internal/archive/contents"
-	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // snapshotWithUsers returns a snapshot of etcd 3.7 in which the operator has created root, and an administrator ann.
@@ -49,27 +48,33 @@ func snapshotWithUsers(t *testing.T) []byte {
 	return append(content, sum[:]...)
 }
 
-func receive(t *testing.T, content []byte) (found contents.Upload, volume string, err error) {
+func receive(t *testing.T, content []byte, work string, quota int64) (found contents.Upload, volume string, err error) {
 	t.Helper()
 	volume = t.TempDir()
-	storage, err := store.NewDirectory(volume)
-	if err != nil {
+	found, err = receiveSnapshot(t.Context(), bytes.NewReader(content), volume, "demo.db", work, quota)
+	return found, volume, err
+}
+
+func gzipped(t *testing.T, content []byte) []byte {
+	t.Helper()
+	var packed bytes.Buffer
+	zip := gzip.NewWriter(&packed)
+	_, err := zip.Write(content)
+	if err := errors.Join(err, zip.Close()); err != nil {
 		t.Fatal(err)
 	}
-	found, err = receiveSnapshot(t.Context(), bytes.NewReader(content), storage, "demo.db", t.TempDir())
-	return found, volume, err
+	return packed.Bytes()
 }
 
 func TestReceiveSnapshot_StoresAndDescribesTheFile(t *testing.T) {
 	t.Parallel()
 	snapshot := snapshotWithUsers(t)
-	var packed bytes.Buffer
-	zip := gzip.NewWriter(&packed)
-	if _, err := zip.Write(snapshot); errors.Join(err, zip.Close()) != nil {
-		t.Fatal(err)
-	}
-	for name, content := range map[string][]byte{"a snapshot": snapshot, "gzip": packed.Bytes()} {
-		found, volume, err := receive(t, content)
+	for name, content := range map[string][]byte{"a snapshot": snapshot, "gzip": gzipped(t, snapshot)} {
+		work := t.TempDir()
+		found, volume, err := receive(t, content, work, 0)
+		if copies, err := os.ReadDir(work); err != nil || (len(copies) > 0) != (name == "gzip") {
+			t.Errorf("%s: the working directory has %v, %v", name, copies, err)
+		}
 		want := contents.Upload{
 			SHA256: fmt.Sprintf("%x", sha256.Sum256(content)), State: "demo.db, revision 1",
 			Size: int64(len(snapshot) - sha256.Size), Minor: "3.7", Authentication: true, Managed: true, Users: 1,
@@ -87,10 +92,11 @@ func TestReceiveSnapshot_RefusesWhatARestoreWould(t *testing.T) {
 	t.Parallel()
 	snapshot := snapshotWithUsers(t)
 	for want, content := range map[string][]byte{
-		"it is incomplete":           snapshot[:len(snapshot)-100],
-		"it is not an etcd snapshot": []byte("apiVersion: v1\n"),
+		"it is incomplete":                   snapshot[:len(snapshot)-100],
+		"it is not an etcd snapshot":         []byte("apiVersion: v1\n"),
+		"exceeds 1.0 MiB, the largest quota": gzipped(t, append(snapshot, make([]byte, 2<<20)...)),
 	} {
-		if _, _, err := receive(t, content); err == nil || !strings.Contains(err.Error(), want) {
+		if _, _, err := receive(t, content, t.TempDir(), 1<<20); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("the error is %v, want %q", err, want)
 		}
 	}

@@ -18,6 +18,9 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
+// ageMagic is the prefix of data encrypted by age (age-encryption.org/v1).
+const ageMagic = "age-encryption.org/"
+
 // Contents returns what can be restored from an archive. An unreadable lineage does not hide the others.
 func Contents(ctx context.Context, storage store.Store) (contents.Archive, error) {
 	var a contents.Archive

@@ -5,12 +5,15 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/unpack"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
 )
@@ -25,10 +28,6 @@ type SnapshotFile struct {
 	Copied bool
 }
 
-const copyAgain = "Upload it again from its source, or specify an older snapshot"
-
-var errTruncated = errors.New("it is incomplete: an upload or a copy was interrupted. " + copyAgain)
-
 // String describes the file as the source of restored keys.
 func (s SnapshotFile) String() string {
 	text := fmt.Sprintf("%s, revision %d", s.Name, s.Revision)
@@ -39,23 +38,23 @@ func (s SnapshotFile) String() string {
 	return text
 }
 
-// ReadSnapshot downloads and decompresses a snapshot file to a path, and describes it. If the file is not a snapshot,
+// ReadSnapshot downloads and decompresses a snapshot file to a target, and describes it. If the file is not a snapshot,
 // the error says what to do.
-func ReadSnapshot(ctx context.Context, storage store.Store, name, path string) (SnapshotFile, error) {
+func ReadSnapshot(ctx context.Context, storage store.Store, name string, to unpack.Target) (SnapshotFile, error) {
 	name = strings.Trim(name, "/")
 	s := SnapshotFile{Name: name}
 	object, err := storage.Open(ctx, name)
 	if err == nil {
-		err = unpackSnapshot(object, path)
+		err = unpack.Save(object, to)
 	}
 	if isMissing(err) {
 		err = suggestLocation(ctx, storage, name, err)
 	}
 	if err == nil {
-		s.Revision, s.Copied, err = checkSnapshot(path)
+		s.Revision, s.Copied, err = CheckSnapshot(to.Path)
 	}
 	if err == nil && !s.Copied {
-		err = datadir.RemoveSum(path)
+		err = datadir.RemoveSum(to.Path)
 	}
 	if err != nil {
 		return s, fmt.Errorf("the snapshot %s: %w", name, err)
@@ -63,8 +62,8 @@ func ReadSnapshot(ctx context.Context, storage store.Store, name, path string) (
 	return s, nil
 }
 
-// checkSnapshot reads a file as etcd would. It verifies the checksum or, without one, the whole structure.
-func checkSnapshot(path string) (revision int64, copied bool, err error) {
+// CheckSnapshot reads an uncompressed file as etcd would. It verifies the checksum or, without one, the structure.
+func CheckSnapshot(path string) (revision int64, copied bool, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return 0, false, fmt.Errorf("inspect the file: %w", err)
@@ -73,21 +72,21 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 	switch size % checksum.PageBytes {
 	case sha256.Size:
 		if _, err := verifyChecksum(path); err != nil {
-			return 0, false, fmt.Errorf("%w. %s", err, copyAgain)
+			return 0, false, fmt.Errorf("%w. %s", err, unpack.CopyAgain)
 		}
 	case 0:
 		copied = true
 	default:
-		return 0, false, errTruncated
+		return 0, false, unpack.ErrTruncated
 	}
 	err = datadir.View(path, func(tx *bolt.Tx) error {
 		if tx.Size() > size {
-			return errTruncated
+			return unpack.ErrTruncated
 		}
 		return nil
 	})
-	if errors.Is(err, errTruncated) {
-		return 0, copied, errTruncated
+	if errors.Is(err, unpack.ErrTruncated) {
+		return 0, copied, unpack.ErrTruncated
 	}
 	if err == nil && copied {
 		err = datadir.CheckDatabase(path)
@@ -101,4 +100,38 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 			"copy it after etcd has stopped", err)
 	}
 	return f.Revision, copied, err
+}
+
+// isMissing reports whether the error may mean that the name is absent, or is a folder.
+func isMissing(err error) bool {
+	var at *fs.PathError
+	unreadable := errors.As(err, &at) && at.Op == "read"
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, unpack.ErrEmpty) || unreadable
+}
+
+// suggestLocation suggests what the user may have meant by a name that is not a file. Without a suggestion, it returns
+// the error unchanged.
+func suggestLocation(ctx context.Context, storage store.Store, name string, err error) error {
+	below, listErr := storage.List(ctx, name+"/", nil)
+	if listErr != nil {
+		return err
+	}
+	has := func(part string) bool {
+		return slices.ContainsFunc(below, func(o store.Object) bool { return strings.HasPrefix(o.Name, name+"/"+part) })
+	}
+	switch {
+	case has("member/snap/db"):
+		return fmt.Errorf("it is an etcd data directory. Specify its database file: %s/member/snap/db", name)
+	case len(below) > 0:
+		return fmt.Errorf("it is a folder. Specify a file in it, such as %s", below[len(below)-1].Name)
+	}
+	for _, rest, found := strings.Cut(name, "/"); found; _, rest, found = strings.Cut(rest, "/") {
+		if same, listErr := storage.List(ctx, rest, nil); listErr == nil && len(same) > 0 && same[0].Name == rest {
+			return fmt.Errorf("there is no such file. The path is relative to the store's prefix: use %s", rest)
+		}
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return errors.New("there is no such file below the prefix of the store")
+	}
+	return err
 }

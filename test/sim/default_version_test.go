@@ -1,10 +1,13 @@
 package sim
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
@@ -74,29 +77,84 @@ func TestDefaultVersion_RestoreFollowsData(t *testing.T) {
 		minor, operators string
 		edit             specEdit
 		want             string
+		pods             int
 	}{
-		"older than the default":         {"3.6", "", withoutVersion, releases.Etcd36},
-		"newer than the default":         {"3.7", "3.6.16", withoutVersion, releases.Etcd37},
-		"the operator's patch release":   {"3.6", "3.6.16", withoutVersion, "3.6.16"},
-		"not recorded":                   {"", "", withoutVersion, releases.Default},
-		"not supported":                  {"3.4", "", withoutVersion, releases.Default},
-		"too old for a flag in the spec": {"3.5", "", newFlag, releases.Default},
-		"the spec has a version":         {"3.6", "", release(releases.Etcd37), releases.Etcd37},
-		"a mirror may lack the release":  {"3.5", "", mirror, releases.FirstDefault},
+		"the default":                    {releases.Minor(releases.Default), "", withoutVersion, releases.Default, 1},
+		"older than the default":         {"3.6", "", withoutVersion, releases.Etcd36, 2},
+		"newer than the default":         {"3.7", "3.6.16", withoutVersion, releases.Etcd37, 2},
+		"the operator's patch release":   {"3.6", "3.6.16", withoutVersion, "3.6.16", 1},
+		"not recorded":                   {"", "", withoutVersion, releases.Default, 2},
+		"not supported":                  {"3.4", "", withoutVersion, releases.Default, 2},
+		"too old for a flag in the spec": {"3.5", "", newFlag, releases.Default, 2},
+		"the spec has a version":         {"3.6", "", release(releases.Etcd37), releases.Etcd37, 1},
+		"a mirror may lack the release":  {"3.5", "", mirror, releases.FirstDefault, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := restoringNew(t, 2, noConsent, withoutVersion, tt.edit)
 			w.restores.minor, w.operators[0].reconciler.Observer.DefaultVersion = tt.minor, tt.operators
-			for range 60 {
-				w.steps(1)
-				for _, pod := range view[*corev1.Pod](w.store) {
-					if image := pod.Spec.Containers[0].Image; image != operatorImage && !strings.HasSuffix(image, tt.want) {
-						t.Fatalf("Pod %s needs the image %s, want only etcd %s", pod.Name, image, tt.want)
-					}
-				}
+			if pods := w.restoresWith(tt.want); pods != tt.pods {
+				t.Errorf("the restore took %d Pods, want %d", pods, tt.pods)
 			}
-			w.restsOn(tt.want)
-			w.checkHolds(archived(2))
+		})
+	}
+}
+
+// restoresWith follows a restore of revision 2, and counts its Pods. It must need no help, and no other release may
+// write its data or run a member.
+func (w *advised) restoresWith(release string) int {
+	w.t.Helper()
+	pods := map[types.UID]bool{}
+	w.await("Ready", func() bool {
+		for _, pod := range view[*corev1.Pod](w.store) {
+			image := pod.Spec.Containers[0].Image
+			if isRestorer(pod) {
+				pods[pod.UID] = true
+			}
+			if (hasRestored(pod) || !isHelper(pod)) && !strings.HasSuffix(image, release) {
+				w.t.Fatalf("Pod %s has run the image %s, want only etcd %s", pod.Name, image, release)
+			}
+		}
+		if meta.IsStatusConditionTrue(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired) {
+			w.t.Fatalf("the restore asks for help:\n%s", describeStatus(w.cluster()))
+		}
+		return w.isReady()
+	})
+	w.restsOn(release)
+	w.checkHolds(archived(2))
+	return len(pods)
+}
+
+// A platform may admit or provide only the image of the release that the lost cluster ran.
+func TestDefaultVersion_RestoreNeedsOnlyTheBackupsImage(t *testing.T) {
+	isDefault := func(pod *corev1.Pod) bool { return strings.HasSuffix(pod.Spec.Containers[0].Image, releases.Default) }
+	for name, obstruct := range map[string]func(*advised){
+		"a policy":     func(w *advised) { w.refuseIf(isDefault, againstRule) },
+		"not found":    func(w *advised) { w.cannotRun("ErrImagePull", "etcd: not found", isDefault) },
+		"no registry":  func(w *advised) { w.cannotRun("ErrImagePull", "dial tcp: no such host", isDefault) },
+		"never pulled": func(w *advised) { w.cannotRun("ErrImageNeverPull", "", isDefault) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := restoringNew(t, 2, noConsent, withoutVersion)
+			w.useShippedDefault()
+			w.restores.minor = "3.6"
+			obstruct(w)
+			w.restoresWith(releases.Etcd36)
+		})
+	}
+}
+
+func TestDefaultVersion_RestoreOutlastsAnOperatorUpgrade(t *testing.T) {
+	for minor, want := range map[string]string{"3.6": releases.Etcd36, releases.Minor(releases.Default): releases.Default} {
+		t.Run(minor, func(t *testing.T) {
+			w := restoringNew(t, 2, noConsent, withoutVersion)
+			w.useShippedDefault()
+			w.restores.minor, w.operators[0].reconciler.Observer.OperatorImage = minor, operatorImage+"-earlier"
+			w.cannotRun("ContainerCreating", "", isRestorer)
+			w.await("a restore Pod", func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), isRestorer) })
+			w.operators[0].reconciler.Observer.OperatorImage = operatorImage
+			w.await("its deletion", func() bool { return !slices.ContainsFunc(view[*corev1.Pod](w.store), isRestorer) })
+			w.obstacles.runtime = nil
+			w.restoresWith(want)
 		})
 	}
 }

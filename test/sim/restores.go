@@ -81,6 +81,15 @@ func readsMinor(pod *corev1.Pod) bool {
 	return slices.Contains(pod.Spec.Containers[0].Command, "--read-minor")
 }
 
+// hasRestored reports whether the Pod has written the data of a backup.
+func hasRestored(pod *corev1.Pod) bool {
+	if !isRestorer(pod) {
+		return false
+	}
+	report := jobs.ParseSeedPod(pod).Report
+	return report != nil && report.QuorumLossID != ""
+}
+
 // wanted is the revision that a restore has to bring.
 func (r restores) wanted(spec *v1alpha1.RestoreSpec) int64 {
 	if spec.To == nil {
@@ -125,7 +134,8 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 		k.refuseBeyond(pod, last)
 		return
 	}
-	if readsMinor(pod) {
+	expected := option(pod, "--expect-minor=") // an empty archive has none
+	if readsMinor(pod) || (expected != "" && expected != w.restores.minor && revision > 0) {
 		message, err := json.Marshal(podresult.SeedReport{Minor: &w.restores.minor})
 		must(err)
 		k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // The actions that the generator performs by name.
@@ -51,7 +52,11 @@ func setupActions(w *world) []action {
 		{createRestore, 0, noCluster, func(r *draws) {
 			create(w, replicas(r), false)
 			w.restores.fromBirth = true
-			w.askRestore(drawRevision(r), noConsent)
+			revision := drawRevision(r)
+			if revision == newestRevision { // the others need a second Pod
+				w.restores.minor = releases.Minor(defaultVersion)
+			}
+			w.askRestore(revision, noConsent)
 			for _, op := range w.operators {
 				op.cache.sync() // the creation and this edit model one manifest, so no cache may show only the first
 			}

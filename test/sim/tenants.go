@@ -137,7 +137,7 @@ func (op *operator) freshFor(s *store) bool {
 // does.
 func (w *world) noteRestoredUsers() {
 	for _, pod := range view[*corev1.Pod](w.store) {
-		if !isRestorer(pod) || readsMinor(pod) || pod.Status.Phase != corev1.PodSucceeded || w.tenants.restorers[pod.UID] {
+		if !hasRestored(pod) || w.tenants.restorers[pod.UID] {
 			continue
 		}
 		w.tenants.restorers[pod.UID] = true

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -183,7 +184,8 @@ func helperPodProblems(c *state.Cluster, known reasons.Problems) []*reasons.Prob
 			all = append(all, i.Problem)
 		}
 	}
-	if r := c.ActiveReseed(); r != nil && r.SeedPod != nil && (r.Volume == nil || !r.Volume.NoneFree) {
+	r := c.ActiveReseed()
+	if r != nil && r.SeedPod != nil && (r.Volume == nil || !r.Volume.NoneFree) && !jobs.LacksGuessedImage(c, *r) {
 		all = append(all, r.SeedPod.Problem)
 	}
 	return all

@@ -50,13 +50,16 @@ func SeedPodName(cluster, lossID string) string {
 func SeedPod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	observed = member.ClusterFor(observed, state.NewCluster)
 	c := observed.Object
+	if member.AwaitsDataVersion(observed, r) {
+		return firstRestorePod(observed, r)
+	}
 	if r.FetchesData() {
-		return restorePod(observed, r, member.AwaitsDataVersion(observed, r))
+		return restorePod(observed, r)
 	}
 	source := r.Loss.ChosenSource()
 	if source.Archive != nil {
 		r.Restore = restoreOf(r.Loss, *source)
-		return restorePod(observed, r, false)
+		return restorePod(observed, r)
 	}
 	chosen, first := *source.Volume, records.SeededMember(c, r)
 	pod := helperPod(c, observed.PodSettings, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")

@@ -70,7 +70,7 @@ func (r fileRestore) begin(ctx context.Context, name string) error {
 		return err
 	}
 	if r.options.DryRun {
-		fmt.Fprintf(r.Err, "A dry run uploads nothing, so %s was not checked, and PVC %s does not exist.\n",
+		fmt.Fprintf(r.Err, "A dry run uploads nothing, so only the start of %s was checked, and PVC %s does not exist.\n",
 			r.file.path, u.name)
 		return r.request(ctx, c, u)
 	}
@@ -121,7 +121,7 @@ func (r fileRestore) prepareNew(ctx context.Context, name string, u *upload) (*v
 	return c, nil
 }
 
-// prepareInPlace returns the cluster to roll back, after the refusals and warnings that do not depend on the file.
+// prepareInPlace returns the cluster to roll back, after the refusals and warnings that need no upload.
 func (r fileRestore) prepareInPlace(ctx context.Context, name string, u *upload) (*v1alpha1.EtcdCluster, error) {
 	c, err := r.Cluster(ctx, name)
 	if err != nil {
@@ -131,7 +131,8 @@ func (r fileRestore) prepareInPlace(ctx context.Context, name string, u *upload)
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(r.checkNoDeletedUpload(ctx, c), checkRoomForUpload(ctx, r.Plugin, c)); err != nil {
+	tooLarge := checkFit(c, contents.Upload{Size: r.file.size}) // unpacking does not shrink it
+	if err := errors.Join(tooLarge, r.checkNoDeletedUpload(ctx, c), checkRoomForUpload(ctx, r.Plugin, c)); err != nil {
 		return nil, fmt.Errorf("nothing was changed: %w", err)
 	}
 	u.Restore.Replaces, u.Former = &id, lasting(c.Spec.Restore)
@@ -171,6 +172,10 @@ func (r fileRestore) uploadAndConfirm(ctx context.Context, c *v1alpha1.EtcdClust
 
 // send uploads the file, and deletes the Pod that has received it.
 func (r fileRestore) send(ctx context.Context, c *v1alpha1.EtcdCluster, u *upload) (found contents.Upload, err error) {
+	var quota int64 // a new cluster gets the one that the file needs
+	if r.options.inPlace {
+		quota = largestQuota(c)
+	}
 	archive, _ := onlyArchive(ctx, r.Plugin, c.Name) // it only names the image for those who cannot read the operator's
 	attempted := false
 	err = helperpod.WithImage(ctx, r.Plugin, r.options.image, archive, func(image helperpod.Image) error {
@@ -186,7 +191,7 @@ func (r fileRestore) send(ctx context.Context, c *v1alpha1.EtcdCluster, u *uploa
 			return err
 		}
 		fmt.Fprintf(r.Err, "Uploading %s (%s) to PVC %s.\n", r.file.path, view.Bytes(r.file.size), u.name)
-		if found, err = r.file.sendTo(ctx, r.Plugin, pod); err != nil {
+		if found, err = r.file.sendTo(ctx, r.Plugin, pod, quota); err != nil {
 			return err
 		}
 		return helperpod.DeleteAndWait(ctx, r.Plugin, pod)

@@ -17,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/unpack"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
@@ -37,6 +38,9 @@ func findLocalFile(path string) (localFile, error) {
 		return localFile{}, fmt.Errorf("%s is not a file: specify a snapshot, or member/snap/db of a data directory", path)
 	case info.Size() == 0:
 		return localFile{}, fmt.Errorf("%s is empty: specify a snapshot", path)
+	}
+	if _, err := unpack.Check(path); err != nil {
+		return localFile{}, fmt.Errorf("%s cannot be restored: %w", path, err)
 	}
 	return localFile{path: path, size: info.Size()}, nil
 }
@@ -71,7 +75,9 @@ func (f localFile) copyTo(ctx context.Context, p *cli.Plugin, to io.Writer, stag
 }
 
 // sendTo streams the file to the Pod of an upload, and returns what the Pod has found in it.
-func (f localFile) sendTo(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (found contents.Upload, err error) {
+func (f localFile) sendTo(
+	ctx context.Context, p *cli.Plugin, pod *corev1.Pod, quota int64,
+) (found contents.Upload, err error) {
 	var (
 		sum         string
 		readErr     error
@@ -85,7 +91,8 @@ func (f localFile) sendTo(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (
 		}
 		_ = pipe.Close() // it never fails
 	})
-	status, err := p.Source.Exec(ctx, pod, jobs.ArchiveContainer, jobs.UploadCommand(f.storedName()), in, &out, &errOut)
+	command := jobs.UploadCommand(f.storedName(), quota)
+	status, err := p.Source.Exec(ctx, pod, jobs.ArchiveContainer, command, in, &out, &errOut)
 	_ = pipe.Close() // the Pod may have stopped reading
 	sending.Wait()
 	switch {

@@ -80,6 +80,8 @@ func awaitOrReplaceCopyPod(w *planner.Planner, r *state.Reseed) {
 			Do(fixOrCancelAdvice(c, r)).Blocking(planner.Everything).Brief())
 	case s.Finished:
 		RestartCopyPod(w, r, describeCopyPodFailure(r))
+	case jobs.LacksGuessedImage(c, *r):
+		RestartCopyPod(w, r, s.Problem.Message)
 	case s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		RestartCopyPod(w, r, "the spec has changed")
 	default:
