@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
 	"sync"
@@ -164,8 +165,10 @@ func (a *Archiver) handleWatchError(err error) {
 		return
 	case errors.Is(err, errTooLarge):
 		a.gap = err.Error()
-		a.oversized++
-		return // nothing has failed
+		if a.responseLimit() < math.MaxInt32 {
+			a.oversized++
+			return // nothing has failed, because the limit can still grow
+		}
 	case errors.Is(err, errDiverged):
 		a.closeLineage()
 	case errors.Is(err, errGap):

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -156,7 +155,7 @@ func (a *Archiver) fillHole(ctx context.Context, lineage archive.Lineage, h repo
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairTime)
 	defer cancel()
-	stream, err := watchFrom(ctx, a.Client.ActiveConnection(), h.First-1, math.MaxInt32)
+	stream, err := watchFrom(ctx, a.Client.ActiveConnection(), h.First-1, maxRepairResponse)
 	if err != nil {
 		return err
 	}
@@ -167,6 +166,9 @@ func (a *Archiver) fillHole(ctx context.Context, lineage archive.Lineage, h repo
 	f := &follower{cluster: lineage.Cluster, last: archive.Revision{Number: h.First - 1}}
 	for f.last.Number < h.Last {
 		answer, err := stream.Recv()
+		if isTooLarge(err) {
+			return fmt.Errorf("%w: %w", errGap, err)
+		}
 		if err == nil {
 			err = a.confirmMajority(ctx, answer.GetHeader())
 		}

@@ -7,6 +7,8 @@ import (
 	"math"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 const (
@@ -17,10 +19,14 @@ const (
 	// etcd's largest default request.
 	maxResponse  = 64 << 20
 	fewRevisions = 32
+	// maxRepairResponse is higher, because a repair does not read from a full copy.
+	maxRepairResponse = 4 * maxResponse
 )
 
 // errTooLarge stops a watch whose next revisions must come from a full copy.
 var errTooLarge = errors.New("a response is too large for a watch")
+
+func isTooLarge(err error) bool { return status.Code(err) == codes.ResourceExhausted }
 
 // responseLimit doubles while full copies do not get the watch going, because it starts at the last revision, which may
 // itself be too large, and clients may write more than the limit during each copy.
