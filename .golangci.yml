@@ -83,7 +83,7 @@ linters:
         # Backups and users are only clients of their cluster.
         clients-change-no-cluster:
           list-mode: lax
-          files: ["**/internal/operator/backups/**", "**/controllers/*/**"]
+          files: ["**/internal/operator/backups/**", "**/controllers/*/**", "!**/controllers/etcdcluster/**"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "only the EtcdCluster's controller acts on a cluster"}
             - {pkg: github.com/quorate/quorate/internal/operator/steps, desc: "only the EtcdCluster's controller acts on a cluster"}

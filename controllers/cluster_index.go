@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -11,6 +10,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/controllers/etcdcluster"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -32,8 +32,7 @@ func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
 			return fmt.Errorf("index %T by cluster: %w", kind, err)
 		}
 	}
-	return errors.Join(indexer.IndexField(ctx, &corev1.Pod{}, nodeIndex, nodeIndexValues),
-		indexer.IndexField(ctx, &corev1.PersistentVolumeClaim{}, nodeIndex, nodeIndexValues))
+	return nil
 }
 
 func clusterIndexValues(obj client.Object) []string {
@@ -52,7 +51,7 @@ func (c clusterClient) List(ctx context.Context, list client.ObjectList, opts ..
 			break
 		}
 		name, one := asked.LabelSelector.RequiresExactMatch(metadata.LabelCluster)
-		if one || asked.LabelSelector.String() == ofOthers.String() {
+		if one || asked.LabelSelector.String() == etcdcluster.OfOthers.String() {
 			opts = append(slices.Clip(opts), client.MatchingFields{clusterIndex: name})
 		}
 	}

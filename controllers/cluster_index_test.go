@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/quorate/quorate/controllers/etcdcluster"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -45,7 +46,7 @@ func TestClusterClient_ListsByIndex(t *testing.T) {
 		}
 	}
 	var budgets policyv1.PodDisruptionBudgetList
-	if err := c.List(t.Context(), &budgets, client.MatchingLabelsSelector{Selector: ofOthers}); err != nil ||
+	if err := c.List(t.Context(), &budgets, client.MatchingLabelsSelector{Selector: etcdcluster.OfOthers}); err != nil ||
 		!byIndex || len(budgets.Items) != 1 {
 		t.Errorf("the PDBs of no cluster are listed by the index: %t, %v, %v", byIndex, budgets.Items, err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
+	"github.com/quorate/quorate/controllers/etcdcluster"
 	"github.com/quorate/quorate/controllers/etcduser"
 )
 
@@ -37,7 +38,7 @@ func (registered) MustRegister(collectors ...prometheus.Collector) {
 
 // The page must match the registered metrics in names, labels and help text.
 func TestPageOfMetrics_MatchesRegistry(t *testing.T) {
-	NewMetrics(registered{})
+	etcdcluster.NewMetrics(registered{})
 	etcdarchive.NewMetrics(registered{})
 	etcdbackup.NewMetrics(registered{})
 	etcduser.NewMetrics(registered{})

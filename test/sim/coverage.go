@@ -44,7 +44,7 @@ func (j journal) Error(error, string, ...any)    {}
 func (j journal) WithValues(...any) logr.LogSink { return j }
 func (j journal) WithName(string) logr.LogSink   { return j }
 
-// Info receives the plan of a reconcile; see EtcdClusterReconciler.Reconcile.
+// Info receives the plan of a reconcile; see etcdcluster.Reconciler.Reconcile.
 func (j journal) Info(_ int, message string, values ...any) {
 	if message != "Planned" {
 		return

@@ -67,7 +67,7 @@ var unreached = map[string]string{
 
 const (
 	noIntruder = "no schedule changes etcd behind the operator's back; internal/operator/plan has tables"
-	noFormer   = "no object was left by a former release; controllers/testdata has some"
+	noFormer   = "no object was left by a former release; controllers/etcdcluster/testdata has some"
 )
 
 // checkCoverage fails for every rule, step, fault and action that no schedule reached, and for every excuse that is no

@@ -170,7 +170,7 @@ func mutants() []mutant {
 			breaks: "no decision is made on a view from before an own write",
 			focus:  "stands still|stale cache",
 			edits: []mutation{{
-				"controllers/etcdcluster_controller.go", `if unsettled != "" {`, `if unsettled != "" && !MUTANT {`,
+				"controllers/etcdcluster/controller.go", `if unsettled != "" {`, `if unsettled != "" && !MUTANT {`,
 			}},
 		},
 		{
