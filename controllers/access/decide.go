@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
@@ -134,7 +133,7 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 		if !wanted.All {
 			g.Signer = o.clientCA.Signer.ID
 		}
-		grants[client.ObjectKeyFromObject(u)] = g
+		grants[types.NamespacedName{Namespace: u.Namespace, Name: u.Name}] = g
 	}
 	return grants
 }
