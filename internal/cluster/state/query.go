@@ -146,30 +146,30 @@ func (c *Cluster) HasForeignObject(kind, name string) bool {
 	return slices.ContainsFunc(c.Leftovers.Foreign, func(o ForeignObject) bool { return o.Kind == kind && o.Name == name })
 }
 
-// FormerPodHoldsOrdinal reports whether the Pod of a former member still has the name that a new member with this
+// FormerPodHoldsSlot reports whether the Pod of a former member still has the name that a new member with this
 // number (slot) needs.
-func (c *Cluster) FormerPodHoldsOrdinal(slot int) bool {
+func (c *Cluster) FormerPodHoldsSlot(slot int) bool {
 	holds := func(p Pod) bool { return p.Slot == slot }
 	return slices.ContainsFunc(c.Leftovers.Pods, holds) ||
 		slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool { return slices.ContainsFunc(r.Strays, holds) })
 }
 
-// IsOrdinalInUse reports whether the slot (the number in a member's name) is used by a member, or by any Pod with that
+// IsSlotInUse reports whether the slot (the number in a member's name) is used by a member, or by any Pod with that
 // name.
-func (c *Cluster) IsOrdinalInUse(slot int) bool {
-	return c.FormerPodHoldsOrdinal(slot) || c.HasForeignObject("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
+func (c *Cluster) IsSlotInUse(slot int) bool {
+	return c.FormerPodHoldsSlot(slot) || c.HasForeignObject("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
 		slices.ContainsFunc(c.Members, func(m Member) bool { return m.Slot == slot })
 }
 
-// NextFreeOrdinal returns the lowest unused number for a new member's name. Numbers that already have a member Service
+// NextFreeSlot returns the lowest unused number for a new member's name. Numbers that already have a member Service
 // come first, because clients know those names.
-func (c *Cluster) NextFreeOrdinal() int {
+func (c *Cluster) NextFreeSlot() int {
 	known := slices.Sorted(slices.Values(c.MemberServices))
-	if i := slices.IndexFunc(known, func(slot int) bool { return !c.IsOrdinalInUse(slot) }); i >= 0 {
+	if i := slices.IndexFunc(known, func(slot int) bool { return !c.IsSlotInUse(slot) }); i >= 0 {
 		return known[i]
 	}
 	for slot := 0; ; slot++ {
-		if !c.IsOrdinalInUse(slot) {
+		if !c.IsSlotInUse(slot) {
 			return slot
 		}
 	}

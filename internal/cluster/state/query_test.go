@@ -36,7 +36,7 @@ func TestFreeSlot(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := test.cluster.Build().NextFreeOrdinal(); got != test.slot {
+			if got := test.cluster.Build().NextFreeSlot(); got != test.slot {
 				t.Errorf("the free slot is %d, want %d", got, test.slot)
 			}
 		})

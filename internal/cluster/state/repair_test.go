@@ -54,7 +54,7 @@ func TestFreeSlot_PrefersNameKnownToClients(t *testing.T) {
 				members = append(members, c.Members[slot])
 			}
 			c.Members, c.MemberServices = members, test.services
-			if got := c.NextFreeOrdinal(); got != test.want {
+			if got := c.NextFreeSlot(); got != test.want {
 				t.Errorf("slot %d, want %d", got, test.want)
 			}
 		})

@@ -48,7 +48,7 @@ func (e *Executor) dryRunMemberPriorities(
 ) state.Priorities {
 	ctx, cancel := context.WithTimeout(ctx, priorityTimeout)
 	defer cancel()
-	answers, lowest, slot := state.Priorities{}, c.LowestPriorityVoterPod(""), c.NextFreeOrdinal()
+	answers, lowest, slot := state.Priorities{}, c.LowestPriorityVoterPod(""), c.NextFreeSlot()
 	extra := state.Member{Name: metadata.MemberName(c.Object.Name, slot), Slot: slot, ID: 1, Learner: true}
 	for _, from := range member.WithEachTemplate(c) {
 		l := launch.Prepare(from, extra)

@@ -179,7 +179,7 @@ var (
 		"data, back it up before you delete the Pod")
 )
 
-// assignPodsAndVolumesToMembers gives every Pod and volume to the member whose ID and ordinal it records. The others
+// assignPodsAndVolumesToMembers gives every Pod and volume to the member whose ID and slot it records. The others
 // are leftovers.
 func assignPodsAndVolumesToMembers(c *state.Cluster, o podsAndVolumes) {
 	for _, v := range o.volumes {

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readServices finds the peer Service, the member ordinals that have Services, and the Services that leave slow members
+// readServices finds the peer Service, the slots that have Services, and the Services that leave slow members
 // out.
 func readServices(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
 	var services corev1.ServiceList

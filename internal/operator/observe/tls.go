@@ -42,7 +42,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 	}
 	for _, name := range state.CertificateNames() {
 		t.Certificates[name] = describeCertificate(c, secrets, name,
-			certs.CertificateRequest(c.Object, name, addresses, highestMemberOrdinal(found)))
+			certs.CertificateRequest(c.Object, name, addresses, highestMemberSlot(found)))
 	}
 	if o.Users != nil && (t.Client.Next != nil || t.Client.Previous != nil) {
 		if t.Users, err = o.Users(ctx, c.Object); err != nil {
@@ -227,7 +227,7 @@ func describeCertificate(
 	return out
 }
 
-func highestMemberOrdinal(found podsAndVolumes) int {
+func highestMemberSlot(found podsAndVolumes) int {
 	highest := 0
 	for _, p := range found.pods {
 		highest = max(highest, p.Slot)

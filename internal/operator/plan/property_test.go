@@ -118,7 +118,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 			list = append(list, launchFaults(c, l)...)
 		}
 	case steps.AddLearner:
-		fault(c.Learner() != nil || !c.AllVotersHealthy() || c.IsOrdinalInUse(s.Slot),
+		fault(c.Learner() != nil || !c.AllVotersHealthy() || c.IsSlotInUse(s.Slot),
 			"a learner is added beside another, too early, or in an occupied slot")
 		list = append(list, changeFaults(c, quorum.Change{Kind: quorum.AddLearner})...)
 	case steps.MoveLeader:
@@ -227,7 +227,7 @@ func launchFaults(c *state.Cluster, l steps.Launch) []string {
 	var list []string
 	m := c.MemberByID(l.Incarnation.MemberID)
 	switch v := m.Volume; {
-	case m.Pod != nil || c.FormerPodHoldsOrdinal(m.Slot) || c.HasForeignObject("Pod", m.Name):
+	case m.Pod != nil || c.FormerPodHoldsSlot(m.Slot) || c.HasForeignObject("Pod", m.Name):
 		list = append(list, "a Pod is created beside another")
 	case v != nil && (v.Retired || v.IsReboundToOtherPV() || v.Terminating):
 		list = append(list, "a volume is started that must not be")

@@ -94,7 +94,7 @@ func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
 
 // hasYetToValidateMemberList reports whether a learner has not yet compared the member list in its Pod with etcd's. The
 // learner crashes if they differ (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs). The learner
-// holds no data yet, so it is removed before a voter is, and added again with the ordinal that has become free.
+// holds no data yet, so it is removed before a voter is, and added again with the slot that has become free.
 func hasYetToValidateMemberList(l state.Member) bool {
 	joined := l.Pod != nil && l.Pod.Running && l.Pod.RunningFor >= health.StartingGrace
 	return !l.Started && !l.Probe.Answered && !joined
@@ -117,7 +117,7 @@ func markForRemovalStep(c *state.Cluster, m state.Member) steps.Retire {
 }
 
 // markExtraVoterStep returns the step to take before a removal that leaves spec.replicas voters, of which one has an
-// ordinal beyond spec.replicas. The step marks that voter as a stand-in, so that it later moves to the free ordinal.
+// slot beyond spec.replicas. The step marks that voter as a stand-in, so that it later moves to the free slot.
 // The voter may have been added for another reason, before the wanted number was edited. A learner's removal counts
 // too: it was to replace a voter that a repair has removed. Nil when there is nothing to record.
 func markExtraVoterStep(c *state.Cluster, leaving state.Member) steps.Step {

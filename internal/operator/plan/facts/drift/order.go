@@ -36,7 +36,7 @@ func NextVoterToChange(c *state.Cluster) (next state.Member, changing []state.Me
 
 // CompareRestartOrder orders members for a change: unhealthy ones first, then those that would reject a restarted peer
 // or cannot be dialed, then slow ones whose clients fail, then those that must be replaced, then the member that tries
-// a new spec first (the canary), then from the highest ordinal down, with the leader last.
+// a new spec first (the canary), then from the highest slot down, with the leader last.
 func CompareRestartOrder(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(state.OneIf(a.Health == state.Healthy), state.OneIf(b.Health == state.Healthy)),
@@ -49,7 +49,7 @@ func CompareRestartOrder(c *state.Cluster, a, b state.Member) int {
 	)
 }
 
-// CompareLeaderLast orders members from the highest ordinal down, and the leader after all others.
+// CompareLeaderLast orders members from the highest slot down, and the leader after all others.
 func CompareLeaderLast(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(cmp.Compare(state.OneIf(a.ID == c.Etcd.Leader), state.OneIf(b.ID == c.Etcd.Leader)),
 		cmp.Compare(b.Slot, a.Slot))

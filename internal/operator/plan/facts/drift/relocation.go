@@ -11,8 +11,8 @@ import (
 )
 
 // A healthy member is relocated without reducing redundancy. A temporary extra voter is added with the lowest free
-// ordinal, then the member is removed, which frees its ordinal for the next relocation. Finally the extra voter is
-// relocated to the remaining free ordinal, so that member names and endpoints end up as they began.
+// slot, then the member is removed, which frees its slot for the next relocation. Finally the extra voter is
+// relocated to the remaining free slot, so that member names and endpoints end up as they began.
 
 // TargetVoterCount is the number of voters to grow to: one more than desired while a member must be relocated, and has
 // not been stopped for its removal yet.
@@ -53,7 +53,7 @@ func ReplacedVoter(c *state.Cluster) *state.Member {
 }
 
 // SurplusVoter chooses the voter to remove, in this order: an unhealthy one (preferably not one that is just starting),
-// one whose removal has begun, one that must be relocated anyway, the one with the highest ordinal. Unknown health does
+// one whose removal has begun, one that must be relocated anyway, the one with the highest slot. Unknown health does
 // not count as unhealthy.
 func SurplusVoter(c *state.Cluster, voters []state.Member) state.Member {
 	return slices.MaxFunc(voters, func(a, b state.Member) int {
@@ -80,8 +80,8 @@ func SurplusVoter(c *state.Cluster, voters []state.Member) state.Member {
 const startupPatience = time.Minute
 
 // RemainingStartupWait is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. Such a
-// voter is loading its data or has not failed yet, and its ordinal is below spec.replicas, so removing it would force
-// another member to move to that ordinal. A large clock skew relative to Kubernetes causes no wait.
+// voter is loading its data or has not failed yet, and its slot is below spec.replicas, so removing it would force
+// another member to move to that slot. A large clock skew relative to Kubernetes causes no wait.
 func RemainingStartupWait(c *state.Cluster, m state.Member) time.Duration {
 	p := m.Pod
 	if m.Slot >= c.Replicas() || m.Retiring() || m.Health != state.Unhealthy || p == nil || p.Terminating || p.Finished ||
@@ -97,10 +97,10 @@ func RemainingStartupWait(c *state.Cluster, m state.Member) time.Duration {
 	return startupPatience - c.Now.Sub(p.Created)
 }
 
-// LowestFreeOrdinal returns the lowest member ordinal below spec.replicas that is not in use.
-func LowestFreeOrdinal(c *state.Cluster) (slot int, vacant bool) {
+// LowestFreeSlot returns the lowest slot below spec.replicas that is not in use.
+func LowestFreeSlot(c *state.Cluster) (slot int, vacant bool) {
 	for slot := range c.Replicas() {
-		if !c.IsOrdinalInUse(slot) {
+		if !c.IsSlotInUse(slot) {
 			return slot, true
 		}
 	}

@@ -74,16 +74,16 @@ func OutvotedAdvice(c *state.Cluster) reasons.Action {
 	return reasons.SaveSnapshotWhileOutvoted.With(name)
 }
 
-// MustMoveToLowerOrdinal reports whether the member has an ordinal beyond spec.replicas, and must move to a lower
-// ordinal.
-func MustMoveToLowerOrdinal(c *state.Cluster, m state.Member) bool {
+// MustMoveToLowerSlot reports whether the member has a slot beyond spec.replicas, and must move to a lower
+// slot.
+func MustMoveToLowerSlot(c *state.Cluster, m state.Member) bool {
 	return m.IsTemporaryExtraVoter() && m.Slot >= c.Replicas()
 }
 
-// IsTemporaryExtra reports whether the member is the temporary extra member of a relocation. Its ordinal is beyond
+// IsTemporaryExtra reports whether the member is the temporary extra member of a relocation. Its slot is beyond
 // spec.replicas because it stands in for another member, and not because of a scale-down.
 func IsTemporaryExtra(c *state.Cluster, m state.Member) bool {
-	return MustMoveToLowerOrdinal(c, m) && !m.ScaledDown()
+	return MustMoveToLowerSlot(c, m) && !m.ScaledDown()
 }
 
 // LacksFormerVoter reports whether the cluster has lost a voter that is not replaced yet. The member Services show how

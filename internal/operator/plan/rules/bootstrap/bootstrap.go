@@ -86,7 +86,7 @@ func startFirstMembers(w *planner.Planner) {
 		switch {
 		case m.Pod != nil:
 			procedures.FixStoppedPod(w, m, v1alpha1.ReasonBootstrapping)
-		case c.FormerPodHoldsOrdinal(m.Slot):
+		case c.FormerPodHoldsSlot(m.Slot):
 		case launch.WhyCannotStart(c, m) != "":
 			w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+launch.WhyCannotStart(c, m)).Of(m.Name))
 		default:
@@ -165,7 +165,7 @@ func cleanUpFailedBootstraps(w *planner.Planner) {
 	}
 	for _, v := range c.Leftovers.Volumes {
 		if v.Generation < c.Latch.Generation && !v.IsReboundToOtherPV() && !v.Terminating &&
-			!c.FormerPodHoldsOrdinal(v.Slot) {
+			!c.FormerPodHoldsSlot(v.Slot) {
 			w.Propose(planner.Creation, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonBootstrapping,
 				"it belongs to a failed bootstrap")
 		}

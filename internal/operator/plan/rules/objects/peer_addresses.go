@@ -31,7 +31,7 @@ func ApplyPeerAddresses(w *planner.Planner) {
 	if !w.HasEnsure(steps.ApplyServices{}) {
 		return
 	}
-	slots := ordinalsWithPeerService(c)
+	slots := slotsWithPeerService(c)
 	if whyNoPeerServices(c, slots) != "" {
 		slots = nil
 	}
@@ -40,15 +40,15 @@ func ApplyPeerAddresses(w *planner.Planner) {
 
 // CheckPeerAddresses says why a cluster that should have stable peer addresses has none.
 func CheckPeerAddresses(c *state.Cluster, report planner.Reporter) {
-	if why := whyNoPeerServices(c, ordinalsWithPeerService(c)); why != "" {
+	if why := whyNoPeerServices(c, slotsWithPeerService(c)); why != "" {
 		report(reasons.NoPeerAddresses.With(why))
 	}
 }
 
-// ordinalsWithPeerService returns the ordinals that get a stable peer address: those that have or will have a member,
+// slotsWithPeerService returns the slots that get a stable peer address: those that have or will have a member,
 // and the one that a relocation would use. A single member gets none, not even while it is relocated: DNS would keep
 // their addresses when they are deleted a moment later.
-func ordinalsWithPeerService(c *state.Cluster) []int {
+func slotsWithPeerService(c *state.Cluster) []int {
 	off := ptr.Deref(c.Object.Spec.PeerAddresses, c.DefaultPeerAddresses) == v1alpha1.PeerAddressesPodsOnly
 	if off || (c.Replicas() == 1 && (len(c.Members) <= 1 || len(c.PeerAddresses) == 0)) {
 		return nil
@@ -83,7 +83,7 @@ func whyNoPeerServices(c *state.Cluster, slots []int) string {
 	return ""
 }
 
-// findNearlyFullServiceQuota names a ResourceQuota in which the peer Services for these ordinals would leave too few
+// findNearlyFullServiceQuota names a ResourceQuota in which the peer Services for these slots would leave too few
 // Services free; empty if there is none.
 func findNearlyFullServiceQuota(c *state.Cluster, slots []int) string {
 	needed := int64(freeToBegin)

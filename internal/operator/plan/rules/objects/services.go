@@ -16,7 +16,7 @@ import (
 const labelPoll = time.Second
 
 // excludeMembersFromServices keeps clients away from members that are slow, being defragmented or about to be removed.
-// It labels the Pods, and returns the ordinals that the Services can now leave out. A selector cannot exclude a Pod, so
+// It labels the Pods, and returns the slots that the Services can now leave out. A selector cannot exclude a Pod, so
 // it is the other Pods that get the label. The next Pod of an avoided member is then left out from its start.
 //
 // Invariant: no Service selects by the label before a majority of the voters is seen to have it, nor while it would
@@ -121,9 +121,9 @@ func updateVoterLabels(w *planner.Planner, m state.Member) {
 	}
 }
 
-// ordinalsOfTerminatingEndpoints returns the ordinals of the voters whose deleted Pods stay in the shared Services as
+// slotsOfTerminatingEndpoints returns the slots of the voters whose deleted Pods stay in the shared Services as
 // terminating endpoints; see staysTerminatingEndpoint.
-func ordinalsOfTerminatingEndpoints(c *state.Cluster) (slots []int) {
+func slotsOfTerminatingEndpoints(c *state.Cluster) (slots []int) {
 	for _, m := range c.Voters() {
 		if staysTerminatingEndpoint(c, m) {
 			slots = append(slots, m.Slot)

@@ -110,7 +110,7 @@ func startupStageOf(w *planner.Planner, m state.Member) (startupStage, string) {
 		return serves, ""
 	case health.WhyLost(c, m) != "" && (launch.WhyCannotStart(c, m) != "" || aboutToBeRemoved(w, m)):
 		return leaves, ""
-	case c.FormerPodHoldsOrdinal(m.Slot):
+	case c.FormerPodHoldsSlot(m.Slot):
 		return waits, "cannot start until the old Pod with the same name is deleted"
 	case launch.WhyCannotStart(c, m) != "":
 		return waits, "cannot start: " + launch.WhyCannotStart(c, m)

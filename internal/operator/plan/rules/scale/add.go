@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// addLearner adds a learner with the ordinal slot, if all voters are healthy and there is no learner yet. The learner
+// addLearner adds a learner in the slot, if all voters are healthy and there is no learner yet. The learner
 // becomes a voter once it is in sync; see AdvanceLearner.
 func addLearner(w *planner.Planner, slot int, activity, want string) {
 	c := w.Cluster

@@ -18,18 +18,18 @@ import (
 )
 
 // MoveBack closes a gap in the member names that a scale-down has left, such as demo-0, demo-1 and demo-4. It adds a
-// member with the missing ordinal, and Down then removes the highest one. Without room for the new member it only
+// member with the missing slot, and Down then removes the highest one. Without room for the new member it only
 // reports a notice, so the cluster is Ready.
 //
 // Invariant: the new learner is not pending while the operator restarts a voter, whose node or quota it would take.
 func MoveBack(w *planner.Planner) {
 	c := w.Cluster
-	if !drift.MovesToLowerOrdinal(c) {
+	if !drift.MovesToLowerSlot(c) {
 		return
 	}
 	switch l := c.Learner(); {
 	case l == nil:
-		addLearnerAtVacantOrdinal(w)
+		addLearnerAtVacantSlot(w)
 	case l.Pod == nil:
 		requestExtraMemberDryRun(w, *l)
 	case !drift.MovingLearnerLacksRoom(c, *l):
@@ -44,11 +44,11 @@ func MoveBack(w *planner.Planner) {
 	}
 }
 
-// addLearnerAtVacantOrdinal adds a learner with the ordinal that a scale-down has left unused, unless Kubernetes would
+// addLearnerAtVacantSlot adds a learner with the slot that a scale-down has left unused, unless Kubernetes would
 // refuse its Pod or its PVC.
-func addLearnerAtVacantOrdinal(w *planner.Planner) {
+func addLearnerAtVacantSlot(w *planner.Planner) {
 	c := w.Cluster
-	slot, _ := drift.LowestFreeOrdinal(c)
+	slot, _ := drift.LowestFreeSlot(c)
 	// Any ID will do for the dry run, because etcd has not assigned one yet.
 	joiner := state.Member{Slot: slot, Name: metadata.MemberName(c.Object.Name, slot), ID: 1, Learner: true}
 	want := "a member will move to the name " + joiner.Name + ", which the scale-down has left unused"

@@ -84,7 +84,7 @@ func DeleteRetiredVolumes(w *planner.Planner) {
 	}
 	for _, v := range c.Leftovers.Volumes {
 		mayBeNeeded := v.Evidence || v.IsReboundToOtherPV()
-		if v.Retired && !mayBeNeeded && !v.Terminating && !c.FormerPodHoldsOrdinal(v.Slot) {
+		if v.Retired && !mayBeNeeded && !v.Terminating && !c.FormerPodHoldsSlot(v.Slot) {
 			w.Propose(planner.Cleanup, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonScalingDown,
 				"the cluster is healthy without it")
 		}

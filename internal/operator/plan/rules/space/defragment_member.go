@@ -26,7 +26,7 @@ func defragmentMember(w *planner.Planner, m state.Member, activity, why string) 
 	w.Propose(planner.Membership, steps.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}, activity, why)
 }
 
-// pickLeaderLast returns the member to work on next: the one with the lowest ordinal, and the leader only if no other
+// pickLeaderLast returns the member to work on next: the one with the lowest slot, and the leader only if no other
 // is left.
 func pickLeaderLast(w *planner.Planner, members []state.Member) state.Member {
 	leads := func(m state.Member) int { return state.OneIf(m.ID == w.Cluster.Etcd.Leader) }
