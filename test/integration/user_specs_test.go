@@ -87,12 +87,13 @@ func TestAuthentication_NeedsDedicatedCA(t *testing.T) {
 	}
 }
 
-func TestAuthentication_ByDefaultKeepsDedicatedCA(t *testing.T) {
+func TestAuthentication_ByDefaultRefusesUnsafeTLSEdits(t *testing.T) {
 	namespace := newNamespace(t)
 	const (
 		alone   = "first set access.authentication: Disabled"
 		secrets = `"tls": {"mode": "Secrets", "secrets": {"peer": "a", "server": "b", "client": "c"}}`
 		issuer  = `"tls": {"mode": "CertManager", "certManager": {"peerIssuer": {"name": "a"}, "clientIssuer": {"name": "b", "kind": "%s"}}}`
+		plain   = `"tls": {"plainClients": true}`
 		on      = `{"status": {"authentication": "Enabled"}}`
 	)
 	patch := func(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
@@ -105,6 +106,11 @@ func TestAuthentication_ByDefaultKeepsDedicatedCA(t *testing.T) {
 		{``, on, secrets + `, "access": {"authentication": "Disabled"}`, ""},
 		{``, `{}`, secrets, ""},
 		{secrets, on, `"replicas": 5`, ""},
+		{``, on, plain, "also set access.authentication"},
+		{``, on, plain + `, "access": {"authentication": "Enabled"}`, ""},
+		{``, on, plain + `, "access": {"authentication": "Disabled"}`, ""},
+		{``, `{}`, plain, ""},
+		{plain, on, `"replicas": 5`, ""},
 	} {
 		c := createCluster(t, namespace, fmt.Sprint("demo", i), "{"+tt.stored+"}")
 		if err := server.Client.Status().Patch(t.Context(), c, patch(tt.status)); err != nil {
