@@ -16,7 +16,7 @@ type EtcdOptions struct {
 	QuotaBackendBytes *resource.Quantity `json:"quotaBackendBytes,omitempty"`
 
 	// autoCompaction discards old revisions periodically. Without it, history is kept until the database is nearly full
-	// (see maintenance.compactOnNoSpace). Leave it off for a kube-apiserver, which runs its own compaction. Setting
+	// (see maintenance.compactOnNoSpace). A Periodic retention of an hour or more is safe for a kube-apiserver. Setting
 	// it, or shortening its retention, during a NOSPACE alarm compacts at once.
 	// +optional
 	AutoCompaction *AutoCompaction `json:"autoCompaction,omitempty"`
