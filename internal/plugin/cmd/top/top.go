@@ -136,6 +136,9 @@ func writeData(
 		writeSpace(p.Out, c, *from.Database, groups, unread == nil && o.prefix == "")
 	}
 	notShown(p, "the number of leases", writeLeases(ctx, p.Out, etcd))
+	if unread != nil && !errors.Is(unread, errManyGroups) {
+		return errors.New("the table of keys is incomplete")
+	}
 	return ctx.Err()
 }
 

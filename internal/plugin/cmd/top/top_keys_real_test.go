@@ -174,9 +174,12 @@ func TestWriteData_PrintsWhatItHasAtTheDeadline(t *testing.T) {
 				"Written most", fmt.Sprintf("all that were read %d ", c.keys), "the remaining keys: the request timed out",
 				"of the file is free", "Leases: 0",
 			} {
-				if err != nil || !strings.Contains(text, want) {
+				if !strings.Contains(text, want) {
 					t.Errorf("the output lacks %q (%v):\n%s", want, err, &out)
 				}
+			}
+			if err == nil {
+				t.Error("top succeeded with an incomplete table")
 			}
 		})
 	}
