@@ -92,7 +92,9 @@ func (w *world) runBlock(block manual.Block) {
 	if strings.Contains(argv[0], "/") {
 		argv[0] = filepath.Join(w.Root, argv[0])
 	}
-	kubectl := fmt.Sprintf(`kubectl() { if [ "$1" = quorate ]; then shift; %s -n %s "$@"; else command %s "$@"; fi; }`+"\n",
+	// The namespace is in each command, and all tests share the kubeconfig, so a block must not switch its context.
+	kubectl := fmt.Sprintf(`kubectl() { case "$*" in "config set-context "*) ;; "quorate "*) shift; %s -n %s "$@";; `+
+		`*) command %s "$@";; esac; }`+"\n",
 		w.plugin(), w.namespace, strings.Join(argv, " "))
 	bash := exec.CommandContext(w.ctx, "bash", "-euo", "pipefail", "-c", kubectl+block.Text)
 	bash.Dir = w.t.TempDir()
