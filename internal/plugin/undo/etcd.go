@@ -120,7 +120,7 @@ func (c *Cluster) oldestRevision(ctx context.Context, keys query.Range, s query.
 	if compacted, is := errors.AsType[compactedError](err); is {
 		return min(int64(compacted), s.Last), nil
 	}
-	return s.First, err // the watch reached a member that has yet to compact
+	return s.First, err // the watch reached a member that has not compacted yet
 }
 
 // keysAt streams the keys of a revision in order.

@@ -60,7 +60,7 @@ func (b *bench) growth(ctx context.Context, what string, count int, fill func(*w
 		return nil, err
 	}
 	what = fmt.Sprintf("CPU of a restore of %d %s", count, what)
-	b.gate.LimitTime(what+", times that of a tenth", many/few, mostGrowth)
+	b.gate.LimitTime(what+", ratio to a tenth of the input", many/few, mostGrowth)
 	return []line{{what, fmt.Sprintf("%.2f s, %.1f times as much", many, many/few), fmt.Sprintf("%.2f s: a tenth", few)}},
 		nil
 }

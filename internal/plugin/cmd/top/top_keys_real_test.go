@@ -63,7 +63,7 @@ func metered(etcd *clientv3.Client) *meter {
 	return m
 }
 
-// fill spreads keys evenly over some prefixes. The format takes the number of the prefix, and that of the key.
+// fill spreads keys evenly over some prefixes. The format takes the prefix number and the key number.
 func fill(t *testing.T, etcd clientv3.KV, format string, keys, prefixes, size, together int) {
 	t.Helper()
 	for first := 0; first < keys; first += together {
