@@ -41,6 +41,15 @@ func restoreMutants() []mutant {
 			}},
 		},
 		{
+			name:   "trust the guess of a backup's minor version",
+			breaks: "a release that was only a guess restores no backup of another minor version",
+			themes: "restores",
+			edits: []mutation{{
+				"internal/cluster/resources/jobs/restore_pod.go", "	guess := restorePod(observed, r, func(pod *corev1.PodSpec) {",
+				"	guess := restorePod(observed, r, func(pod *corev1.PodSpec) {\nif MUTANT { return }",
+			}},
+		},
+		{
 			name:   "repair nothing while a restore waits for its data",
 			breaks: "a planned activity never prolongs an outage",
 			themes: "restores",

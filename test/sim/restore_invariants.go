@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
@@ -124,6 +125,13 @@ func (w *world) noteRestored(latch state.Latch) {
 func (w *world) checkRestoreTarget(pod *corev1.Pod, into *disk) {
 	if into.dir.InUse() || slices.Contains(w.etcd.Clusters(), into.dir.ClusterID()) {
 		w.fail("Pod %s restores onto the volume of member %x", pod.Name, into.dir.MemberID())
+	}
+}
+
+// checkRestoreKeepsMinor: a release that was only a guess restores no backup of another minor version.
+func (w *world) checkRestoreKeepsMinor(pod *corev1.Pod) {
+	if release := option(pod, "--etcd-version="); w.restores.keepsMinor && releases.Minor(release) != w.restores.minor {
+		w.fail("Pod %s restores a backup of etcd %s with etcd %s", pod.Name, w.restores.minor, release)
 	}
 }
 

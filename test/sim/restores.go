@@ -39,6 +39,8 @@ type restores struct {
 	size int64
 	// minor is the etcd minor version that the archive records, if any.
 	minor string
+	// keepsMinor reports whether the restore must use that version, because the manifest names none.
+	keepsMinor bool
 }
 
 func newRestores() restores {
@@ -145,6 +147,7 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 		return
 	}
 	w.checkRestoreTarget(pod, into)
+	w.checkRestoreKeepsMinor(pod)
 	w.etcd.Salvage(w.dataWith(archived(revision), option(pod, "--etcd-version=")), into.dir,
 		option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
 	w.recordDescent(into, false)

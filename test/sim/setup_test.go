@@ -56,6 +56,9 @@ func setupActions(w *world) []action {
 			if revision == newestRevision { // the others need a second Pod
 				w.restores.minor = releases.Minor(defaultVersion)
 			}
+			if minor, given := r.optional("etcd of the backup"); given {
+				w.restores.minor, w.restores.keepsMinor = minor, true
+			}
 			w.askRestore(revision, noConsent)
 			for _, op := range w.operators {
 				op.cache.sync() // the creation and this edit model one manifest, so no cache may show only the first
