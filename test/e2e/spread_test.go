@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -86,4 +88,25 @@ func TestPlacement_LongRebootLeavesNoMajorityOnOneNode(t *testing.T) {
 	c.onlyVolumesOfMembers()
 	writing.nothingLost()
 	writing.gapAtMost(tolerable + stuck)
+}
+
+// Velero restores Pods with their labels. Members that ran on three nodes all have the one that the constraint counts.
+func TestPlacement_RestoredPodsStartOnOneNode(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.localOnly()
+	node := w.kubectl("get", "nodes", "--output=jsonpath={.items[0].metadata.name}")
+	c := w.create("demo", spec(3, template(func(t *v1alpha1.PodTemplate) {
+		t.Spec = &v1alpha1.PodSpec{NodeSelector: map[string]string{corev1.LabelHostname: node}}
+	})))
+	c.ready()
+	kept := c.fill()
+	c.unseen(func() {
+		c.kubectl("label", "pods", "--overwrite", "-l", metadata.LabelCluster+"=demo", metadata.LabelApart+"="+metadata.True)
+		c.rebind(true, c.others("")...)
+	})
+	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonVolumeRebound)
+	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonQuorate)
+	c.eventually("waiting until all Pods are ready", settle, c.notReady)
+	c.holds(kept)
 }
