@@ -44,6 +44,9 @@ func TestTools_CopyUnderTheOriginalsName(t *testing.T) {
 		c.retainPersistentVolume(scratch)
 		c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: scratch.Spec.VolumeName}, pv))
 		c.kubectl("delete", "pvc/"+pvc.Name, "pvc/copy", "pod/demo-0", "pod/copy")
+		// Attachments name the PersistentVolume, so one that outlived it would detach the namesake's disk.
+		c.attachedTo(pvc.Spec.VolumeName)
+		c.attachedTo(pv.Name)
 		c.kubectl("delete", "pv", pvc.Spec.VolumeName, pv.Name)
 		pv.ObjectMeta, pv.Status = metav1.ObjectMeta{Name: pvc.Spec.VolumeName}, corev1.PersistentVolumeStatus{}
 		pv.Spec.ClaimRef = &corev1.ObjectReference{Namespace: pvc.Namespace, Name: pvc.Name}
