@@ -10,6 +10,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -84,7 +85,21 @@ func (s *scenario) useSource(ctx context.Context) error {
 	if ready := source.Status.ReadyReplicas; ready < *source.Spec.Replicas {
 		return fmt.Errorf("%d members of the source are ready", ready)
 	}
-	network, err := s.NodeNetwork(ctx, "")
+	var nodes corev1.NodeList
+	if err := s.Client.List(ctx, &nodes); err != nil {
+		return err
+	}
+	for _, node := range nodes.Items { // each has its own DNS cache
+		if err := s.reachSource(ctx, node.Name, &source); err != nil {
+			return err
+		}
+	}
+	return s.beginChapter(ctx)
+}
+
+// reachSource connects from the node to each member of the source, by its name.
+func (s *scenario) reachSource(ctx context.Context, node string, source *appsv1.StatefulSet) error {
+	network, err := s.NodeNetwork(ctx, node)
 	if err != nil {
 		return err
 	}
@@ -92,11 +107,11 @@ func (s *scenario) useSource(ctx context.Context) error {
 		address := fmt.Sprintf("%s-%d.%s.%s.svc:2379", source.Name, i, source.Spec.ServiceName, s.Namespace)
 		conn, err := network.Dial(ctx, address)
 		if err != nil {
-			return fmt.Errorf("member %d of the source: %w", i, err)
+			return fmt.Errorf("member %d of the source, from %s: %w", i, node, err)
 		}
 		_ = conn.Close()
 	}
-	return s.beginChapter(ctx)
+	return nil
 }
 
 func (s *scenario) adopt(ctx context.Context) error {
