@@ -5,7 +5,7 @@ SITE_URL ?= $(shell sed -E 's|//github.com/([^/]+)/|//\1.github.io/|' <<< '$(SOU
 
 SITE_TOOLS := $(QUORATE_CACHE)/tools/mkdocs-$(firstword $(shell cksum hack/site/environment.yaml))
 SITE_PYTHON := $(SITE_TOOLS)/bin/python
-MERMAID_VERSION := 11.17.2
+MERMAID_VERSION := 13.0.0
 MERMAID := $(QUORATE_CACHE)/tools/mermaid-$(MERMAID_VERSION)/mermaid.min.js
 site_python = SOURCE=$(SOURCE) SITE_URL=$(SITE_URL) MERMAID=$(MERMAID) NO_MKDOCS_2_WARNING=1 $(SITE_PYTHON) -B
 

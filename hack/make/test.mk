@@ -92,7 +92,7 @@ race: ## Run the unit tests of the concurrent packages with the race detector (n
 
 # Not part of test: Node and Azurite take 250 MB.
 .PHONY: test-azure
-test-azure: $(AZURE_SERVER) #- Test backups to Azure Blob Storage against Azurite (installs Node.js if it is missing)
+test-azure: $(AZURE_SERVER) #- Test backups to Azure Blob Storage against Azurite (needs Node.js 26)
 	QUORATE_AZURE_SERVER=$(AZURE_SERVER) $(TESTCOUNT) -out bin/counts/azure.json -- \
 		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive/internal/driver
 
@@ -111,7 +111,7 @@ test-sequences: bin/kube #- Play 1,000 random sequences of the operator's action
 	go test ./test/sequences -tags=integration -v -count=1 -timeout 5h -run '^TestSequences$$' -seeds=1000 -workers=12 $(ARGS)
 
 .PHONY: test-grafana
-test-grafana: $(GRAFANA_LIBRARY) #- Load the dashboards with Grafana's own library (installs Node.js if it is missing)
+test-grafana: $(GRAFANA_LIBRARY) #- Load the dashboards with Grafana's own library (needs Node.js 26)
 	NODE_PATH=$(GRAFANA_LIBRARY) node --test hack/tools/grafana/dashboards.test.js
 
 .PHONY: test-argocd
@@ -225,7 +225,7 @@ e2e-traefik: $(TRAEFIK) kube-policies deploy #- Run Traefik with read access to 
 		-tags=e2e,traefik -count=1 -run=^TestTraefik $(ARGS) ./test/e2e
 
 .PHONY: e2e-node
-e2e-node: $(ETCD3_LIBRARY) kube-policies deploy #- Scale down under the Node.js client etcd3 (installs Node.js if it is missing)
+e2e-node: $(ETCD3_LIBRARY) kube-policies deploy #- Scale down under the Node.js client etcd3 (needs Node.js 26)
 	QUORATE_ETCD3=$(ETCD3_LIBRARY) $(TESTCOUNT) -v -out bin/counts/e2e-node.json -- \
 		-tags=e2e,node -count=1 -run=^TestNodeClient $(ARGS) ./test/e2e
 

@@ -86,10 +86,10 @@ $(GCS_SERVER):
 
 # Installs the npm packages that hack/tools/$(1) pins, for version $(2).
 define npm_tool
-	command -v npm >/dev/null || $(APT_INSTALL) nodejs npm
+	@command -v npm >/dev/null || { echo "install Node.js 26 first: $(1) comes from npm" >&2; exit 1; }
 	mkdir -p $(QUORATE_CACHE)/tools/$(1)-$(2)
 	cp hack/tools/$(1)/*.json $(QUORATE_CACHE)/tools/$(1)-$(2)
-	npm ci --prefix $(QUORATE_CACHE)/tools/$(1)-$(2) --omit=dev --ignore-scripts --no-audit --no-fund
+	npm ci --prefix $(QUORATE_CACHE)/tools/$(1)-$(2) --engine-strict --omit=dev --ignore-scripts --no-audit --no-fund
 endef
 
 $(AZURE_SERVER):

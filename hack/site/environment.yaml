@@ -7,4 +7,4 @@ dependencies:
   - markdown=3.11
   - pymdown-extensions=10.21
   - pygments=2.21.0
-  - nodejs=22 # for npm, which has Mermaid
+  - nodejs=26 # for npm, which has Mermaid
