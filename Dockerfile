@@ -2,7 +2,7 @@
 
 # Compiles on the machine's own platform for any target: docker buildx build --platform linux/amd64,linux/arm64 .
 # This line also names the Go of make TOOLCHAIN=release. Keep it at the newest patch.
-FROM --platform=$BUILDPLATFORM golang:1.26.12 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27.5 AS build
 ARG TARGETOS
 ARG TARGETARCH
 ARG VERSION=dev

@@ -25,18 +25,16 @@ updates:
         update-types: [version-update:semver-major, version-update:semver-minor]
       - dependency-name: sigs.k8s.io/controller-runtime
         update-types: [version-update:semver-major, version-update:semver-minor]
-      # Newer ones link Apache Arrow.
-      - dependency-name: github.com/Azure/azure-sdk-for-go/sdk/storage/azblob
-      # Newer ones need a change to googleIdentity.
-      - dependency-name: cloud.google.com/go/auth
   # go.mod marks a tool as indirect, so each is named.
   - package-ecosystem: gomod
     directories:
       - /hack/tools/actionlint
+      - /hack/tools/cosign
       - /hack/tools/fake-gcs-server
       - /hack/tools/generate
       - /hack/tools/govulncheck
       - /hack/tools/helm
+      - /hack/tools/kustomize
       - /hack/tools/lint
       - /hack/tools/registry
       - /hack/tools/versitygw
@@ -49,21 +47,19 @@ updates:
       - {dependency-name: github.com/fsouza/fake-gcs-server, dependency-type: all}
       - {dependency-name: github.com/golangci/golangci-lint/v2, dependency-type: all}
       - {dependency-name: github.com/rhysd/actionlint, dependency-type: all}
+      - {dependency-name: github.com/sigstore/cosign/v3, dependency-type: all}
       - {dependency-name: github.com/versity/versitygw, dependency-type: all}
       - {dependency-name: golang.org/x/vuln, dependency-type: all}
       - {dependency-name: helm.sh/helm/v4, dependency-type: all}
       - {dependency-name: sigs.k8s.io/controller-tools, dependency-type: all}
       - {dependency-name: sigs.k8s.io/kube-api-linter, dependency-type: all}
+      - {dependency-name: sigs.k8s.io/kustomize/kustomize/v5, dependency-type: all}
   - package-ecosystem: npm
-    directories: [/hack/tools/etcd3, /hack/tools/grafana]
+    directories: [/hack/tools/azurite, /hack/tools/etcd3, /hack/tools/grafana]
     schedule: {interval: weekly}
     cooldown: {default-days: 7}
     groups:
       npm: {patterns: ["*"]}
-    ignore:
-      # They must run on Debian's Node.
-      - dependency-name: "*"
-        update-types: [version-update:semver-major]
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/run]
     schedule: {interval: weekly}

@@ -25,7 +25,7 @@ jobs:
           fetch-depth: 0 # the notes compare with the former release
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: hack/tools/helm/go.mod # it asks for the newest Go of all modules
+          go-version-file: hack/tools/cert-manager/go.mod # it asks for the newest Go of all modules
           cache: false # what is signed is built only from source
       - run: make govulncheck TOOLCHAIN=release
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"

@@ -36,7 +36,7 @@ type files map[string]string
 func checkMachine(t *testing.T, changed files, env ...string) (string, error) {
 	t.Helper()
 	dir, all := t.TempDir(), files{
-		"go": "echo go1.26.8", "uname": "echo Linux", "id": "echo 0", "apt-get": "", "unshare": "",
+		"go": "echo go1.27.4", "uname": "echo Linux", "id": "echo 0", "apt-get": "", "unshare": "",
 		"stat": "echo ext2/ext3", "firewall-cmd": "exit 252", "iptables": "echo -P INPUT ACCEPT", "ip6tables": "", "nft": "",
 	}
 	maps.Copy(all, changed)

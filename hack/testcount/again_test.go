@@ -334,7 +334,7 @@ func runModule(t *testing.T, tests string, flags ...string) (string, error) {
 	}
 	for name, content := range map[string]string{
 		"verdict/verdict.go": string(marks),
-		"go.mod":             "module example.com/tests\n\ngo 1.26\n",
+		"go.mod":             "module example.com/tests\n\ngo 1.27\n",
 		"a_test.go": "package tests\n\nimport (\n\t\"os\"\n\t\"syscall\"\n\t\"testing\"\n\t\"time\"\n\t\"example.com/tests/verdict\"\n)\n\nvar _, _, _ = syscall.Flock, time.Now, verdict.Mark\n" + firstTime +
 			tests,
 	} {

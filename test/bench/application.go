@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
@@ -51,7 +51,7 @@ type request struct {
 
 // startApplication sends requests until sending ends. Its watch and its session last until the client is closed.
 func startApplication(sending context.Context, r route, c *clientv3.Client) (*application, error) {
-	a := &application{route: r, client: c, key: "/application/" + uuid.NewString(), events: map[int64]time.Time{}}
+	a := &application{route: r, client: c, key: "/application/" + uuid.New().String(), events: map[int64]time.Time{}}
 	lease, err := c.Grant(sending, sessionTTL)
 	if err != nil {
 		return nil, fmt.Errorf("grant a lease through the %s: %w", r, err)

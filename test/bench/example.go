@@ -12,8 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -93,7 +93,7 @@ func (s *stage) startExample(ctx context.Context, e *example, endpoints string) 
 	root := s.env.Root
 	argv := s.env.Tool("exec", operator.Spec.NodeName, "--", "setpriv", "--pdeathsig", "KILL",
 		filepath.Join(root, exampleProgram), "-secret="+filepath.Join(root, exampleDir), "-endpoints="+endpoints,
-		"-prefix=/"+uuid.NewString()+"/", "-interval="+requestInterval.String())
+		"-prefix=/"+uuid.New().String()+"/", "-interval="+requestInterval.String())
 	cmd := exec.CommandContext(ctx, filepath.Join(root, argv[0]), argv[1:]...)
 	cmd.Dir = root
 	output, err := cmd.StderrPipe()

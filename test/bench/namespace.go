@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -92,4 +92,4 @@ const namespacePrefix = "quorate-bench-"
 
 func isOurs(namespace string) bool { return strings.HasPrefix(namespace, namespacePrefix) }
 
-func newNamespaceName() string { return namespacePrefix + uuid.NewString()[:8] }
+func newNamespaceName() string { return namespacePrefix + uuid.New().String()[:8] }

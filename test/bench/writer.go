@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/test/recorder"
@@ -43,7 +43,7 @@ func (s *stage) write(ctx context.Context, count, members int, o recorder.Option
 				all.stop()
 				return nil, err
 			}
-			o.Prefix, o.ValueSuffix = "/bench/"+uuid.NewString()+"/", "="
+			o.Prefix, o.ValueSuffix = "/bench/"+uuid.New().String()+"/", "="
 			all = append(all, &writer{recorder.Start(ctx, recorder.Through(c), o), r, c})
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -85,7 +85,7 @@ func newWorld(t *testing.T) *world {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	t.Cleanup(cancel)
-	w := &world{Environment: e, t: t, ctx: ctx, namespace: "e2e-" + strings.ToLower(uuid.NewString()[:8])}
+	w := &world{Environment: e, t: t, ctx: ctx, namespace: "e2e-" + strings.ToLower(uuid.New().String()[:8])}
 	w.must(e.CreateNamespace(ctx, w.namespace))
 	t.Cleanup(w.deleteNamespace)
 	t.Cleanup(w.diagnose)

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/test/recorder"
@@ -28,7 +28,7 @@ type Record = recorder.Record
 
 // Write starts a Writer below a prefix of its own. pace is the time between two writes.
 func (m *Members) Write(ctx context.Context, pace time.Duration) *Writer {
-	prefix := "/writer/" + uuid.NewString() + "/"
+	prefix := "/writer/" + uuid.New().String() + "/"
 	return &Writer{recorder.Start(ctx, (&rotation{members: m}).route, recorder.Options{
 		Prefix: prefix, ValueSuffix: "=" + prefix, Interval: pace, Timeout: putTimeout, RetryFor: recorder.Forever,
 	})}

@@ -27,8 +27,11 @@ runs:
     - id: go
       uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version-file: hack/tools/helm/go.mod # it asks for the newest Go of all modules
+        go-version-file: hack/tools/cert-manager/go.mod # it asks for the newest Go of all modules
         cache: false # it would miss what root builds, and QUORATE_CACHE
+    - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+      with:
+        node-version: 26
     - if: inputs.micromamba == 'true'
       uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       with:

@@ -1,7 +1,5 @@
 module github.com/quorate/quorate/hack/tools/dashboards
 
-go 1.26
+go 1.27.0
 
-require (
-	github.com/grafana/grafana-foundation-sdk/go v0.0.22
-)
+require github.com/grafana/grafana-foundation-sdk/go v0.0.22

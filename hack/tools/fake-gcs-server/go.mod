@@ -1,6 +1,6 @@
 module github.com/quorate/quorate/hack/tools/fake-gcs-server
 
-go 1.26.8
+go 1.27.0
 
 require (
 	cel.dev/expr v0.25.3 // indirect
@@ -45,7 +45,7 @@ require (
 	go.opentelemetry.io/otel/sdk v1.48.0 // indirect
 	go.opentelemetry.io/otel/sdk/metric v1.48.0 // indirect
 	go.opentelemetry.io/otel/trace v1.48.0 // indirect
-	golang.org/x/crypto v0.61.0 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
 	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/oauth2 v0.38.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect

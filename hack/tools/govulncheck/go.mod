@@ -1,6 +1,6 @@
 module github.com/quorate/quorate/hack/tools/govulncheck
 
-go 1.26.8
+go 1.27.0
 
 tool golang.org/x/vuln/cmd/govulncheck
 

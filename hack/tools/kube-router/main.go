@@ -3,7 +3,6 @@
 package main
 
 import (
-	"errors"
 	"flag"
 	"log"
 	"net/netip"
@@ -13,12 +12,10 @@ import (
 	"github.com/cloudnativelabs/kube-router/v2/pkg/controllers/netpol"
 	"github.com/cloudnativelabs/kube-router/v2/pkg/healthcheck"
 	"github.com/cloudnativelabs/kube-router/v2/pkg/options"
+	"github.com/cloudnativelabs/kube-router/v2/pkg/svcip"
 	"github.com/cloudnativelabs/kube-router/v2/pkg/utils"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
 )
 
@@ -53,37 +50,20 @@ func main() {
 
 func newController(
 	client kubernetes.Interface, config *options.KubeRouterConfig,
-) (*netpol.NetworkPolicyController, error) {
+) (netpol.NetworkPolicyController, error) {
 	awaitNode(client, config.HostnameOverride)
-	factory := informers.NewSharedInformerFactory(client, 0)
-	pods := factory.Core().V1().Pods().Informer()
-	namespaces := factory.Core().V1().Namespaces().Informer()
-	policies := factory.Networking().V1().NetworkPolicies().Informer()
-	factory.Start(wait.NeverStop)
-	factory.WaitForCacheSync(wait.NeverStop)
 	iptables, ipsets, err := netpol.NewIPTablesHandlers(config)
 	if err != nil {
 		return nil, err
 	}
-	if config.EnableIPv6 {
-		plain, err := utils.NewIPSet(false)
-		if err != nil {
-			return nil, err
-		}
-		ipsets[corev1.IPv6Protocol] = ipv6Sets{plain}
-	}
-	c, err := netpol.NewNetworkPolicyController(client, config, pods, policies, namespaces, &sync.Mutex{},
-		iptables, ipsets)
+	ranges, err := svcip.NewValidator(svcip.Config{
+		ClusterIPCIDRs: config.ClusterIPCIDRs, EnableIPv4: config.EnableIPv4, EnableIPv6: config.EnableIPv6,
+	})
 	if err != nil {
 		return nil, err
 	}
-	f := filter{policies: policies.GetStore(), namespaces: namespaces.GetStore()}
-	handle := func(informer cache.SharedIndexInformer, handler cache.ResourceEventHandler) error {
-		_, err := informer.AddEventHandler(cache.FilteringResourceEventHandler{FilterFunc: f.matters, Handler: handler})
-		return err
-	}
-	return c, errors.Join(handle(pods, c.PodEventHandler), handle(namespaces, c.NamespaceEventHandler),
-		handle(policies, c.NetworkPolicyEventHandler))
+	return netpol.NewNetworkPolicyController(client, config, startInformers(client), &sync.Mutex{}, nil,
+		iptables, ipsets, ranges, nil)
 }
 
 // awaitNode waits for the Node's address, which the controller reads only once. A node that boots after its Node was

@@ -1,6 +1,6 @@
 module github.com/quorate/quorate/hack/tools/sbom
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/CycloneDX/cyclonedx-go v0.12.0

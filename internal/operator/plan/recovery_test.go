@@ -56,7 +56,7 @@ func TestRecovery_QuorumLoss_NoFalsePositives(t *testing.T) {
 		"all run with the data in their Pods, and cannot reach each other":     apart(),
 		"partitioned ephemeral members, of a cluster that was larger at first": apart().With(func(c *state.Cluster) { c.Latch.Size = 7 }),
 		"partitioned ephemeral members, while more are wanted":                 apart().Replicas(7),
-		"nothing was started yet": statetest.Fresh().MakeEphemeral(),
+		"nothing was started yet":                                              statetest.Fresh().MakeEphemeral(),
 		"it hibernates": statetest.Formed(3).Lose(1, 2).With(func(c *state.Cluster) {
 			c.Object.Spec.Hibernated = new(true)
 		}),

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,7 +36,7 @@ type result struct {
 func measure(ctx context.Context, env *framework.Environment, o options) (r result, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute)
 	defer cancel()
-	namespace := "bench-adopt-" + uuid.NewString()[:8]
+	namespace := "bench-adopt-" + uuid.New().String()[:8]
 	if err := env.CreateNamespace(ctx, namespace); err != nil {
 		return r, err
 	}

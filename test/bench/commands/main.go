@@ -19,8 +19,7 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/quorate/quorate/test/bench/gate"
 )
@@ -92,7 +91,7 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 
 // measureInput continues with the next command after one has failed.
 func measureInput(ctx context.Context, g *gate.Gate, o options, in input, table io.Writer) (err error) {
-	w := &world{options: o, input: in, namespace: "bench-commands-" + uuid.NewString()[:8]}
+	w := &world{options: o, input: in, namespace: "bench-commands-" + uuid.New().String()[:8]}
 	if w.dir, err = os.MkdirTemp("", w.namespace); err != nil {
 		return err
 	}

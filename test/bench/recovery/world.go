@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -30,7 +30,8 @@ func newWorld(ctx context.Context, bytes int64) (*world, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &world{cluster: client.ObjectKey{Namespace: "bench-recovery-" + uuid.NewString()[:8], Name: "demo"}, bytes: bytes}
+	namespace := "bench-recovery-" + uuid.New().String()[:8]
+	w := &world{cluster: client.ObjectKey{Namespace: namespace, Name: "demo"}, bytes: bytes}
 	if w.Environment, err = kube.Connect(ctx); err != nil {
 		return nil, err
 	}

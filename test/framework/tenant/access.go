@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"uuid"
 
-	"github.com/google/uuid"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
@@ -24,7 +24,7 @@ type access struct {
 
 // newAccess makes tokens and the key that signs those of service accounts.
 func newAccess(dir string) (access, error) {
-	a := access{dir: dir, admin: uuid.NewString(), controllers: uuid.NewString()}
+	a := access{dir: dir, admin: uuid.New().String(), controllers: uuid.New().String()}
 	tokens := fmt.Sprintf("%s,admin,admin,system:masters\n%s,system:kube-controller-manager,controllers\n",
 		a.admin, a.controllers)
 	if err := os.WriteFile(a.tokenFile(), []byte(tokens), 0o600); err != nil {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/dynamic"
@@ -47,7 +47,7 @@ func NewWriter(ctx context.Context, client dynamic.Interface, namespace string) 
 		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": updated},
 	}}
 	w := &Writer{
-		client: client, namespace: namespace, id: uuid.NewString(), stop: func() {}, done: make(chan struct{}),
+		client: client, namespace: namespace, id: uuid.New().String(), stop: func() {}, done: make(chan struct{}),
 		acknowledged: map[string][]Entry{}, pending: map[string]string{},
 	}
 	for _, kind := range Kinds() {

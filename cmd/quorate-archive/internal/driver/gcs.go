@@ -59,7 +59,7 @@ func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	case err != nil:
 		return nil, noIdentity(err)
 	case !hasKey:
-		identity.TokenProvider = googleIdentity{identity.TokenProvider}
+		identity = googlePodCredentials(identity)
 	}
 	client := storeClient(true) // Google's client makes only one attempt
 	if err := httptransport.AddAuthorizationMiddleware(client, identity); err != nil {

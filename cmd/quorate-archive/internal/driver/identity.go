@@ -85,6 +85,17 @@ func amazonRole() string {
 	}
 }
 
+// googlePodCredentials takes the universe domain from the client's own setting. Google's library would ask the
+// metadata server for it before the first token, and fail the request if no answer comes within a second.
+func googlePodCredentials(detected auth.TokenProvider) *auth.Credentials {
+	return auth.NewCredentials(&auth.CredentialsOptions{
+		TokenProvider: googleIdentity{detected},
+		UniverseDomainProvider: auth.CredentialsPropertyFunc(func(context.Context) (string, error) {
+			return os.Getenv("GOOGLE_CLOUD_UNIVERSE_DOMAIN"), nil
+		}),
+	})
+}
+
 // googleIdentity tells the errors of Google's metadata server from those of the storage.
 type googleIdentity struct{ auth.TokenProvider }
 
