@@ -19,7 +19,7 @@ grafana.standardFieldConfigEditorRegistry.setInit(() =>
   })));
 const transformers = new Map(Object.values(grafana.standardTransformers).map((t) => [t.id, t]));
 grafana.standardTransformersRegistry.setInit(() =>
-  [...transformers.values()].map((t) => ({ id: t.id, name: t.id, transformation: t })));
+  [...transformers.values()].map((t) => ({ id: t.id, name: t.id, transformation: async () => t })));
 
 // answer is what Prometheus returns for a query: one series, with the labels by which the query groups.
 function answer({ refId, expr, format }) {
