@@ -19,6 +19,14 @@ import (
 // from the inside means that no moment exists in which the program runs in the wrong cgroup or namespace.
 const LaunchCommand = "launch"
 
+// The launcher stays on the main thread. While any other thread calls exec, Linux shows the process as a zombie, and
+// Identify takes it for ended.
+func init() {
+	if len(os.Args) > 1 && os.Args[1] == LaunchCommand {
+		runtime.LockOSThread()
+	}
+}
+
 // Placement says in which cgroup and namespaces a program runs. Empty fields leave the caller's.
 type Placement struct {
 	Cgroup string `json:"cgroup,omitempty"`
