@@ -40,7 +40,8 @@ func localIn(zones string) hardware     { return hardware{zones: zones} }
 func situations() []situation {
 	return slices.Concat(nodeFailures(), zoneFailures(), secondFailures(), refusedReplacements(),
 		maintenanceWork(), addedSeparation(), refusedSeparation(), sizeChanges(), singleMembers(), priorities(),
-		packingEvents(), movesNextToRules(), obstructedMoves())
+		packingEvents(), movesNextToRules(), obstructedMoves(),
+		unnoticedFailures(), quickConsolidations(), unaskedRestarts())
 }
 
 func nodeFailures() []situation {

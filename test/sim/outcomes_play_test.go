@@ -9,8 +9,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const (
@@ -34,6 +36,8 @@ type outcome struct {
 	packed int
 	// removed counts the original members that etcd no longer lists.
 	removed int
+	// newPods counts the Pods that were created for members, by restarts and replacements.
+	newPods int
 	// nodes is the number of nodes on which members serve in the end.
 	nodes int
 	// asked is the first reason of ActionRequired, at the minute askedAt.
@@ -50,7 +54,28 @@ type referee struct {
 	short, noQuorum time.Duration
 	packed          time.Duration
 	removed         map[uint64]bool
-	result          outcome
+	// pods are the members' Pods that were seen, of which firstPods existed when the case began.
+	pods      map[types.UID]bool
+	firstPods int
+	result    outcome
+}
+
+func newReferee(p *nodePool) *referee {
+	r := &referee{
+		nodePool: p, began: p.now, troubled: p.now, members: p.truth().members,
+		removed: map[uint64]bool{}, pods: map[types.UID]bool{},
+	}
+	r.notePods()
+	r.firstPods = len(r.pods)
+	return r
+}
+
+func (r *referee) notePods() {
+	for _, pod := range view[*corev1.Pod](r.store) {
+		if pod.Labels[metadata.LabelMember] != "" && !isPlaceholder(pod) {
+			r.pods[pod.UID] = true
+		}
+	}
 }
 
 func (s situation) play(t *testing.T, a autoscaler) outcome {
@@ -67,7 +92,7 @@ func (s situation) playIn(t *testing.T, a autoscaler) (*nodePool, outcome) {
 	p.rest()
 	p.wait(6 * time.Minute) // a node that has just become ready restarts the wait for the others
 	p.kube.startAutoscaler(a)
-	r := &referee{nodePool: p, began: p.now, troubled: p.now, members: p.truth().members, removed: map[uint64]bool{}}
+	r := newReferee(p)
 	for _, minute := range slices.Sorted(maps.Keys(s.events)) {
 		r.watchUntil(time.Duration(minute)*time.Minute, func() bool { return false })
 		s.events[minute](p)
@@ -96,6 +121,7 @@ func (r *referee) watchUntil(end time.Duration, done func() bool) {
 func (r *referee) measure() {
 	now, c, pods := r.truth(), r.cluster(), r.servingPods()
 	serving := len(pods)
+	r.notePods()
 	if isPacked(now, pods) {
 		r.packed += r.pace
 	}
@@ -140,7 +166,7 @@ func (r *referee) summarize() outcome {
 	if isPacked(r.truth(), r.servingPods()) {
 		o.packed = staysPacked
 	}
-	o.removed, o.nodes = len(r.removed), len(nodes)
+	o.removed, o.newPods, o.nodes = len(r.removed), len(r.pods)-r.firstPods, len(nodes)
 	o.ready = wholeMinutes(r.troubled.Sub(r.began))
 	if r.troubled.Equal(r.now) {
 		o.ready = neverReady

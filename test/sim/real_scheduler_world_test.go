@@ -77,6 +77,7 @@ func (w *caseWorld) setUpNode(name string, drawn drawnNode) {
 	stays := func(pod *corev1.Pod) bool { return pod.Name != leavingVoter }
 	if drawn.condition == nodeDown && !slices.ContainsFunc(w.kube.podsOf(name), stays) { // the quorum must last
 		w.kube.powerOff(name)
+		delete(w.kube.lastHeard, name) // Kubernetes has noticed
 	}
 	w.kube.reportNode(node)
 	if w.kube.down[name] || node.Spec.Unschedulable || drawn.condition == nodeRemoved {
