@@ -62,6 +62,7 @@ type Reconciler struct {
 
 	clusters            memory.PerCluster[*clusterMemory]
 	deletionPolicyCheck deletionPolicyCheck
+	neighbors           neighborWaker
 }
 
 // Environment is everything outside of a Reconciler: Kubernetes, etcd, time and randomness. The operator
@@ -167,6 +168,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	r.neighbors.wakeNeighborsOfUnheardMembers(c)
 	d := r.Executor.Decide(ctx, c)
 	log.FromContext(ctx).V(1).Info("Planned", "step", fmt.Sprint(d.Step), "rule", d.Rule, "reason", d.Reason,
 		"rules", d.Rules, "waits", d.Problems.Blockers())

@@ -82,13 +82,15 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, pool *etcd.Pool, opts Opt
 		return fmt.Errorf("watch the connections to etcd: %w", err)
 	}
 	byLabel := handler.EnqueueRequestsFromMapFunc(clusterOfLabel)
+	byNode := handler.EnqueueRequestsFromMapFunc(clustersOnNode(mgr.GetClient()))
 	options := wiring.Options()
 	options.MaxConcurrentReconciles, options.ReconciliationTimeout = opts.Workers, reconcileTimeout
 	options.LogConstructor = newLogConstructor(mgr)
 	b := ctrl.NewControllerManagedBy(mgr).
 		For(NewUnstructured(), builder.WithPredicates(specOrActionAnnotationChanged())).
 		WithOptions(options).
-		WatchesRawSource(source.Channel(changes.out, &handler.EnqueueRequestForObject{}))
+		WatchesRawSource(source.Channel(changes.out, &handler.EnqueueRequestForObject{})).
+		WatchesRawSource(source.Channel(r.neighbors.start(), byNode))
 	b = b.Watches(&corev1.Pod{}, podEventHandler(),
 		builder.WithPredicates(notifyObserver(r.Observer), skipLastPodUpdate())).
 		Watches(&policyv1.PodDisruptionBudget{}, byLabel, builder.WithPredicates(pdbChanged())).
@@ -100,8 +102,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, pool *etcd.Pool, opts Opt
 		b = b.Watches(obj, byLabel)
 	}
 	if opts.Nodes {
-		b = b.Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(clustersOnNode(mgr.GetClient())),
-			builder.WithPredicates(nodeChanged()))
+		b = b.Watches(&corev1.Node{}, byNode, builder.WithPredicates(nodeChanged()))
 		b = b.Watches(&corev1.PersistentVolume{}, handler.EnqueueRequestsFromMapFunc(clusterOfPV(mgr.GetClient())),
 			builder.WithPredicates(pvChanged()))
 	}

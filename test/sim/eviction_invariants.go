@@ -18,7 +18,7 @@ func (w *world) checkEviction(pod *corev1.Pod) {
 	leaving, listed := t.find(state.MemberID)
 	// A Pod that runs on as a voter must not escape the PDB by a label.
 	asVoter := pod.DeepCopy()
-	if pod.Annotations[metadata.AnnotationWithdrawn] != "" {
+	if pod.Labels[metadata.LabelRole] == metadata.RoleLeaving {
 		member.SetVoter(asVoter)
 	}
 	if !t.quorate || w.formed == 0 || !w.hasPDB(asVoter) || !listed || !leaving.Voter || !leaving.Healthy ||

@@ -153,9 +153,12 @@ func (w *world) checkSlowRestart(pod *corev1.Pod, member uint64) {
 	}
 }
 
+// voterPods includes those that have left the Services because their members are silent.
 func (w *world) voterPods() []*corev1.Pod {
 	return slices.DeleteFunc(all[*corev1.Pod](w.store), func(pod *corev1.Pod) bool {
-		return pod.Labels[metadata.LabelRole] != metadata.RoleVoter
+		role := pod.Labels[metadata.LabelRole]
+		silent := role == metadata.RoleLeaving && pod.Annotations[metadata.AnnotationWithdrawn] == ""
+		return role != metadata.RoleVoter && !silent
 	})
 }
 

@@ -124,6 +124,8 @@ func (c *Cluster) judgeUnresponsiveMember(m *Member) (Health, string) {
 		return Unknown, "is being defragmented"
 	case m.Probe.Late && m.Probe.Alive() && m.Process.Busy == "" && (m.Pod.Ready || m.Peer == PeerActive):
 		return Unknown, "is running, but its database does not respond in time"
+	case m.Pod.Ready && m.Unheard():
+		return Unknown, c.describeUnheardMember(m)
 	case m.Pod.Ready:
 		return Unknown, "is unreachable although its Pod is ready: " + m.Probe.Err
 	case m.Peer == PeerActive && m.Process.Busy != "":
@@ -133,6 +135,31 @@ func (c *Cluster) judgeUnresponsiveMember(m *Member) (Health, string) {
 	default:
 		return Unhealthy, c.explainUnresponsiveMember(m)
 	}
+}
+
+// Unreachable reports whether the operator gets no sign of life from the member's Pod. A refused connection is one: the
+// node is up, so its kubelet reports the Pod.
+func (m Member) Unreachable() bool {
+	return !m.Probe.Alive() && !m.Probe.Refused && !m.Defragmentation.Running
+}
+
+// Unheard reports whether neither the operator nor the leader hears from the member, as after its node has died.
+func (m Member) Unheard() bool { return m.Unreachable() && m.Peer == PeerInactive }
+
+// describeUnheardMember also says what keeps such a member from doing harm while its Pod is still ready.
+func (c *Cluster) describeUnheardMember(m *Member) string {
+	var safeguards []string
+	if m.Pod.Withdrawn {
+		safeguards = append(safeguards, "it gets no new clients")
+	}
+	if c.PDB != nil && c.PDB.MinAvailable >= c.VoterCount() {
+		safeguards = append(safeguards, "the PodDisruptionBudget allows no eviction")
+	}
+	text := "is unreachable although its Pod is ready, and the leader does not hear it either"
+	if len(safeguards) > 0 {
+		text += ", so " + strings.Join(safeguards, " and ")
+	}
+	return text
 }
 
 // RunsOldImage reports whether the container from before an image change is still running. Its responses prove nothing

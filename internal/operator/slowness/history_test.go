@@ -20,6 +20,8 @@ type behavior struct {
 	hung, dead, noLeader, noEntries bool
 	busy, unreadable, starting      bool
 	hashing                         bool
+	// unheard means that the leader does not hear a dead member either.
+	unheard bool
 }
 
 // behaviors are those of three members, of which the first one leads.
@@ -86,6 +88,9 @@ func (s *latencyTest) advance(c *state.Cluster, m *state.Member, b behavior) {
 	c.Etcd.Hashing = c.Etcd.Hashing || b.hashing
 	m.Pod.WasReady, m.Pod.CPULimit = !b.starting, b.limit
 	m.Probe.ReadTime, m.Probe.PingTime, m.Probe.Stalled = ms(b.read), ms(b.jitter*(s.seconds%2)), b.noEntries
+	if b.unheard {
+		m.Peer = state.PeerInactive
+	}
 	if !s.idle {
 		m.Probe.Revision = int64(s.seconds)
 	}
@@ -258,5 +263,25 @@ func TestHistory_IdleClusterCostsNothing(t *testing.T) {
 	s := &latencyTest{idle: true}
 	if s.run(600, behaviors{}); s.scrapes != 0 || s.last.Etcd.MeasureAgain != 0 || s.last.Etcd.Written {
 		t.Errorf("it read the metrics %d times, and observed %+v", s.scrapes, s.last.Etcd)
+	}
+}
+
+func TestHistory_AfterAPartition(t *testing.T) {
+	for name, row := range map[string]struct {
+		rejoins int
+		want    string
+	}{
+		"it rejoins at once":       {0, ""},
+		"it takes twelve seconds":  {12, ""},
+		"it still finds no leader": {30, "1 Network"},
+	} {
+		var s latencyTest
+		s.run(30, behaviors{})
+		s.run(3, behaviors{1: {dead: true}})
+		s.run(23, behaviors{1: {dead: true, unheard: true}})
+		s.run(row.rejoins, behaviors{1: {noLeader: true}})
+		if got := s.run(2, behaviors{}); got != row.want {
+			t.Errorf("%s: the verdicts are %q, want %q", name, got, row.want)
+		}
 	}
 }

@@ -24,6 +24,8 @@ const (
 	// The number of related late reads needed to find an outlier or to suspect a leader. A busy operator reads rarely,
 	// and knows nothing about the time in between.
 	outlierReads, suspectReads = 3, 2
+	// rejoinTime is how long a member may take to follow the leader again after a partition.
+	rejoinTime = 15 * time.Second
 	// relapseTime is how long episodes are remembered.
 	relapseTime = 6 * time.Hour
 )
@@ -43,6 +45,8 @@ type memberHistory struct {
 	// firstLate and lastLate enclose the latest related late reads.
 	firstLate, lastLate time.Time
 	relatedReads        int
+	// lastUnheard is when neither the operator nor the leader last heard the member. Its next prompt read clears it.
+	lastUnheard time.Time
 	// verdict keeps its Episodes when it ends. lastSlow is when the member was last found slow.
 	verdict  state.Slowness
 	lastSlow time.Time
@@ -70,6 +74,21 @@ func (h *History) judgeRead(c *state.Cluster, m state.Member) readResult {
 	r.late = failed || max(r.took, r.ping) >= distance+3*heartbeatInterval(c)/2
 	if h.hasSlowestDisk(c.Etcd.Leader) {
 		r.late = m.ID == c.Etcd.Leader // all members wait for the leader's disk
+	}
+	return r
+}
+
+// excusePartition does not count a read as late while the member is down or cut off, nor while it rejoins. An outlier
+// gets no such excuse, because its clients are known to fail.
+func (m *memberHistory) excusePartition(voter state.Member, r readResult) readResult {
+	switch {
+	case voter.Unheard():
+		m.lastUnheard = r.at
+	case r.alive && !r.late:
+		m.lastUnheard = time.Time{}
+	}
+	if r.at.Sub(m.lastUnheard) < rejoinTime && !m.verdict.Outlier {
+		r.late = false
 	}
 	return r
 }
@@ -118,7 +137,8 @@ func (h *History) Judge(c *state.Cluster, now time.Time) {
 	replaced := c.Etcd.Leader != 0 && c.Etcd.Leader != h.leader
 	h.leader = cmp.Or(c.Etcd.Leader, h.leader)
 	for _, m := range c.Voters() {
-		known, r := h.members[m.ID], h.judgeRead(c, m)
+		known := h.members[m.ID]
+		r := known.excusePartition(m, h.judgeRead(c, m))
 		known.figures.ownReads += float64(m.Probe.Reads)
 		known.addRead(r, now.Sub(c.Now))
 		h.members[m.ID] = known

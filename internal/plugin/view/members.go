@@ -278,7 +278,7 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 		// Only the operator puts it back, and the status does not show this if the operator is down.
 		if role := pod.Labels[metadata.LabelRole]; m.Message == "" &&
 			(role == metadata.RoleStopping || role == metadata.RoleLeaving) {
-			m.Message = "is out of the Services until the operator has seen its restart"
+			m.Message = "is out of the Services until the operator puts it back"
 		}
 		for _, st := range pod.Status.ContainerStatuses {
 			if running := st.State.Running; running != nil && st.Name == member.EtcdContainer {
