@@ -30,6 +30,8 @@ func spreadMutants() []mutant {
 			spread, "return slices.ContainsFunc(nodes.Hosts(request, after)", "return MUTANT || slices.ContainsFunc(nodes.Hosts(request, after)"),
 		in("a node is drained every 15 | none", "move members without a backoff", "repeated moves back off",
 			move, "case untilDue > 0:", "case untilDue > 0 && !MUTANT:"),
+		in("created on one node | consolidates in 30s", "let an autoscaler evict to the placeholder's node", "a move comes to an end",
+			move, "|| c.PlaceholderReservesNode(p)\n", "|| !MUTANT && c.PlaceholderReservesNode(p)\n"),
 		in("a node is drained for 10; manual repair | none", "ask for a move under manual repair", "manual repair moves no member",
 			move, "|| !member.RepairsAutomatically(c.Object)", "|| !MUTANT && !member.RepairsAutomatically(c.Object)"),
 		in("all nodes are upgraded in place | none", "move a member between two drains", "ordinary maintenance moves no member",
