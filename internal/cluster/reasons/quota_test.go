@@ -30,3 +30,20 @@ func TestOfError_QuotaUse(t *testing.T) {
 		}
 	}
 }
+
+func TestStaysOverQuota(t *testing.T) {
+	t.Parallel()
+	for figures, want := range map[string]bool{
+		"requested: pods=1, used: pods=3, limited: pods=3":                                  false,
+		"requested: pods=1, used: pods=3, limited: pods=2":                                  true,
+		"requested: requests.cpu=100m, used: requests.cpu=950m, limited: requests.cpu=1":    false,
+		"requested: requests.cpu=100m, used: requests.cpu=300m, limited: requests.cpu=250m": true,
+	} {
+		if got := StaysOverQuota(errors.New("exceeded quota: team, " + figures)); got != want {
+			t.Errorf("%s: got %t", figures, got)
+		}
+	}
+	if StaysOverQuota(nil) {
+		t.Error("a Pod that was accepted is over the quota")
+	}
+}

@@ -197,6 +197,7 @@ func (b *Builder) List(slots ...int) string {
 func (b *Builder) add(m state.Member) *Builder {
 	m.Name = metadata.MemberName(Name, m.Slot)
 	b.c.Members = append(b.c.Members, m)
+	b.c.RestartRisks[m.Name] = "" // unless a test says so, its next Pod has room
 	return b
 }
 

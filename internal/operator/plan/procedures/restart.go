@@ -26,15 +26,25 @@ import (
 // known to be healthy remains (except in a single-member cluster); no other member is stopped or is about to be; the
 // data is on the volume; the other members will accept the restarted member.
 func RestartMember(w *planner.Planner, m state.Member, activity, why string) {
-	if !PrepareForRestart(w, m, activity, why) {
-		return
+	if PrepareForRestart(w, m, activity, why) {
+		w.Propose(planner.Membership, restartStep(w, m, why), activity, why)
 	}
+}
+
+// RestartUrgently is RestartMember for a restart that no one asked for, but without which writes or connections stop.
+func RestartUrgently(w *planner.Planner, m state.Member, activity, why string) {
+	if PrepareForRestart(w, m, activity, why) {
+		w.Propose(planner.Membership, restartStep(w, m, why), activity, WithPlacementWarning(w, m, why))
+	}
+}
+
+func restartStep(w *planner.Planner, m state.Member, why string) steps.DeletePod {
 	step := steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}
 	version, _ := drift.TargetVersion(member.ClusterFor(w.Cluster, m.Name), m)
 	if m.Volume != nil && m.Volume.Version != version {
 		step.Volume, step.Version = m.Volume.Name, version
 	}
-	w.Propose(planner.Membership, step, activity, why)
+	return step
 }
 
 // PrepareForRestart reports whether a voter may be stopped now for a restart: MayStop allows it, the PDB protects all

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -37,7 +38,7 @@ func RestartUntrusting(w *planner.Planner) {
 				why := fmt.Sprintf("it trusts only a %s CA that no longer has valid certificates", side)
 				w.Propose(planner.Creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID,
 					Why: "it trusts none of the current certificates"},
-					v1alpha1.ReasonRotatingCA, why)
+					v1alpha1.ReasonRotatingCA, procedures.WithPlacementWarning(w, m, why))
 			}
 		}
 	}

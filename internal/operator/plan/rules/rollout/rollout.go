@@ -34,6 +34,8 @@ func ChangeMembers(w *planner.Planner) {
 		patchPodImage(w, m, n.Activity, n.Why)
 	case n.Treatment == drift.Recreated && n.ChangesPeerURL:
 		updatePeerURL(w, m, n.Activity, n.Why)
+	case n.Treatment == drift.Recreated && n.Urgent:
+		procedures.RestartUrgently(w, m, n.Activity, n.Why)
 	case n.Treatment == drift.Recreated:
 		procedures.RestartMember(w, m, n.Activity, n.Why)
 	case n.RestoresReach && m.Health != state.Healthy && !servesUntilRestart && c.VoterCount() > 1:
