@@ -19,7 +19,7 @@ const (
 type RepairSpec struct {
 	// mode selects whether lost members are replaced automatically. Defaults to Automatic. With Manual, the status
 	// reports the member and shows the command to replace it, which sets the annotation quorate.dev/replace-member to
-	// the member's ID.
+	// the member's ID. Manual also stops the restarts of hung and slow members, and those that end withdrawn watches.
 	// +optional
 	Mode *RepairMode `json:"mode,omitempty"`
 
