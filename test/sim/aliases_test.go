@@ -218,7 +218,7 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 		"another operator": {
 			func(t *testing.T) *advice.Proof {
 				t.Helper()
-				return advice.Follows(t, reasons.OrphanSource)
+				return advice.Follows(t, reasons.DetachSource)
 			},
 			func(w *advised, svc *corev1.Service) {
 				owner := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rival"}}

@@ -5,6 +5,13 @@ package reasons
 const returnedSource = "If it has an alarm, do not disarm it. If it has none, it accepts writes that this cluster " +
 	"lacks, so save its snapshot before you stop it"
 
+// DetachSteps says how to take a source away from another operator. It has no command to paste, because the deletion
+// is safe only after the steps before it: --cascade=orphan stops the garbage collector, but no finalizer.
+const DetachSteps = "Never delete its resource while that operator runs, or scale the resource to 0, because either can " +
+	"delete the volumes. Scale the operator to 0, and wait until its Pods are gone. Only then remove the finalizers of " +
+	"the resource and of its members' resources, delete them with --cascade=orphan, and start the operator again " +
+	"(docs/operate/move-in-recipes.md#detach-a-source-from-its-operator)"
+
 // Actions for takeovers and aliases.
 var (
 	CancelTakeover                 = action("To cancel the takeover, remove spec.adopt.takeOver")
@@ -37,8 +44,8 @@ var (
 		"preUpgradeJob.enabled=false, below etcd if it is a subchart")
 	DisablePreUpgradeJob = action("Set preUpgradeJob.enabled=false in the chart's values, below etcd if it is a " +
 		"subchart, and confirm that with %s")
-	OrphanSource = action("Take the source away from that operator, which leaves it running: kubectl -n %s delete %s " +
-		"--cascade=orphan. If it manages no etcd members, instead run %s")
+	DetachSource = action("Detach the source from that operator. " + DetachSteps + ". If the operator manages no etcd " +
+		"members, instead run %s")
 	CheckPathToSource = action("Check spec.adopt, and that NetworkPolicies let Pod %s reach the source. %s. If the " +
 		"takeover finished long ago and this cluster was recreated, replace spec.adopt with spec.restore")
 	CheckSourceEndpoints = action(

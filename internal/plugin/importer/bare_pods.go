@@ -153,13 +153,15 @@ func controllerWarnings(pods []corev1.Pod) []string {
 		return []string{fmt.Sprintf("You must scale %s to 0 when adopt tells you to. If a GitOps tool or an operator "+
 			"manages it, suspend that first, or it may start the source again.", workload)}
 	}
+	if warning := OperatorWarning("Pod", &pods[0]); warning != "" {
+		return []string{warning}
+	}
 	tool := metadata.ManagerOf(&pods[0])
 	if !tool.Reconciles {
 		return nil
 	}
 	return []string{fmt.Sprintf("Pod %s is managed by %s, which would recreate it. Stop that before the takeover, and "+
-		"remove the source from it before you start it again. Do not scale an operator's resource to 0, or delete it "+
-		"without --cascade=orphan: that can remove members and delete their volumes.", pods[0].Name, tool.Name)}
+		"remove the source from it before you start it again.", pods[0].Name, tool.Name)}
 }
 
 // title names the source in a message.

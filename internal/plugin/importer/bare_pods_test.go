@@ -45,7 +45,7 @@ func TestPodWarnings_DeploymentIsScaled(t *testing.T) {
 	t.Parallel()
 	warnings := PodWarnings([]corev1.Pod{ownedPod("a", "apps/v1", "ReplicaSet", "etcd-5d8f", "5d8f")})
 	text := strings.Join(warnings, "\n")
-	if !strings.Contains(text, "scale deployment/etcd") || !strings.Contains(text, "GitOps") || strings.Contains(text, "Do not scale") {
+	if !strings.Contains(text, "scale deployment/etcd") || !strings.Contains(text, "GitOps") || strings.Contains(text, "Detach") {
 		t.Errorf("the warnings do not say to scale the Deployment and to suspend GitOps:\n%s", text)
 	}
 	if !slices.Contains(warnings, NoRollback) {

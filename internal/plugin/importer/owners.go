@@ -1,9 +1,11 @@
 package importer
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -11,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -39,12 +42,25 @@ func (s Source) Shared() map[string]Object {
 	return shared
 }
 
+// OperatorWarning says how to take a Pod or a StatefulSet away from the operator that controls it. It is empty if none
+// does.
+func OperatorWarning(kind string, obj metav1.Object) string {
+	owner := metav1.GetControllerOf(obj)
+	if owner == nil || owner.APIVersion == corev1.SchemeGroupVersion.String() { // a Node controls a static Pod
+		return ""
+	}
+	return fmt.Sprintf("%s %s is managed by %s, which would start it again. Detach the source from that operator "+
+		"before the takeover. %s.", kind, obj.GetName(), metadata.ManagerOf(obj).Name, reasons.DetachSteps)
+}
+
 // owners warns of the tools that manage the source, and of what they delete together with it.
 func (t *translation) owners() {
 	tools := []string{metadata.ManagerOf(t.StatefulSet).Name}
 	if len(t.Pods) > 0 {
 		t.warnings = append(t.warnings, controllerWarnings(t.Pods)...)
 		t.skip("The Pods' labels and annotations: with them, the source's operator could take the new members for its own.")
+	} else if warning := OperatorWarning("StatefulSet", t.StatefulSet); warning != "" {
+		t.warn("%s", warning)
 	}
 	for _, svc := range t.ClientServices() {
 		tool := metadata.ManagerOf(&svc)

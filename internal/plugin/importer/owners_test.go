@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -23,6 +24,35 @@ func TestTranslate_WarnsOfClassOfSameRelease(t *testing.T) {
 		if _, manifest := translated(t, s, ""); strings.Contains(manifest, "need StorageClass localpv") != want {
 			t.Errorf("owned by %q:\n%s", owner, manifest)
 		}
+	}
+}
+
+func TestWarnings_OnlyAnOperatorsSourceIsDetached(t *testing.T) {
+	t.Parallel()
+	ofArgoCD := ownedPod("a", "", "", "", "")
+	ofArgoCD.OwnerReferences = nil
+	ofArgoCD.Labels = map[string]string{"argocd.argoproj.io/instance": "shop"}
+	for name, row := range map[string]struct {
+		pod  corev1.Pod
+		want bool
+	}{
+		"an operator's Pod": {ownedPod("a", "operator.etcd.io/v1alpha1", "EtcdMember", "a", ""), true},
+		"a static Pod":      {ownedPod("a", "v1", "Node", "control-plane", ""), false},
+		"a Pod from Git":    {ofArgoCD, false},
+	} {
+		text := strings.Join(PodWarnings([]corev1.Pod{row.pod}), "\n")
+		if !strings.Contains(text, "is managed by") || strings.Contains(text, reasons.DetachSteps) != row.want {
+			t.Errorf("%s has the warnings:\n%s", name, text)
+		}
+	}
+}
+
+func TestTranslate_WarnsOfStatefulSetsOperator(t *testing.T) {
+	t.Parallel()
+	s := sample(t, "bitnami")
+	s.StatefulSet.OwnerReferences = ownedPod("a", "druid.gardener.cloud/v1alpha1", "Etcd", "main", "").OwnerReferences
+	if _, manifest := translated(t, s, ""); !strings.Contains(manifest, "#detach-a-source-from-its-operator") {
+		t.Errorf("no warning says how to detach the source:\n%s", manifest)
 	}
 }
 

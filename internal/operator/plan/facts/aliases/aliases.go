@@ -4,7 +4,6 @@ package aliases
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -39,16 +38,15 @@ func WhyPodNamesUnsafe(a state.Alias) string {
 
 // UnsafePodNamesAdvice is what to do about the danger that WhyPodNamesUnsafe describes.
 func UnsafePodNamesAdvice(c *state.Cluster, a state.Alias) reasons.Action {
-	m, namespace := a.Manager, c.Object.Namespace
-	allow := fmt.Sprintf("kubectl -n %s annotate service %s %s=%s", namespace, a.Name, v1alpha1.AnnotationPodNames,
-		v1alpha1.PodNamesAllowed)
-	switch m.Kind {
+	allow := fmt.Sprintf("kubectl -n %s annotate service %s %s=%s", c.Object.Namespace, a.Name,
+		v1alpha1.AnnotationPodNames, v1alpha1.PodNamesAllowed)
+	switch a.Manager.Kind {
 	case state.ManagerHook:
 		return reasons.RemoveHelmHook
 	case state.ManagerChart:
 		return reasons.DisablePreUpgradeJob.With(allow)
 	default:
-		return reasons.OrphanSource.With(namespace, reasons.ShellQuote(strings.TrimLeft(m.Owner, "-")+"/"+m.Name), allow)
+		return reasons.DetachSource.With(allow)
 	}
 }
 
