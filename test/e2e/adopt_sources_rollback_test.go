@@ -33,8 +33,8 @@ func TestSources_Rollback(t *testing.T) {
 			m.takeOver()
 			m.put("since")
 			m.upgradeBy(func() { m.run(r.upgrade) })
-			if start := m.block(r.section, "Start the source"); start != "" {
-				m.run("{\n" + start + "} &\n" + rollBack + "\nwait $!")
+			if m.hasBarePods() {
+				m.run("{\n" + m.block(barePods, "Start the source") + "} &\n" + rollBack + "\nwait $!")
 			} else {
 				m.run(rollBack)
 			}

@@ -49,6 +49,11 @@ type recipeRun struct {
 
 const byService, byPodNames, byDiscovery = "Service", "Pod names", "discovered URLs"
 
+// These sections of the page have the blocks that several recipes share.
+const detaching, barePods = "Detach a source from its operator", "Pods without a StatefulSet"
+
+func (r recipe) hasBarePods() bool { return r.rival != nil && r.rival.memberFinalizer != "" }
+
 // followRecipe prepares the recipe. Its source does not run yet.
 func (w *world) followRecipe(r recipe) *recipeRun {
 	w.t.Helper()
@@ -122,7 +127,17 @@ func (m *recipeRun) serve() {
 }
 
 // block returns the commands below a heading of the page that begin with this comment, or "" if there are none.
+// They run as in a user's shell, where an error ends only a list with &&. The script ends if the block has failed.
 func (m *recipeRun) block(section, comment string) string {
+	m.t.Helper()
+	text := m.blockText(section, comment)
+	if text == "" {
+		return ""
+	}
+	return "{\n" + text + "} || exit\n"
+}
+
+func (m *recipeRun) blockText(section, comment string) string {
 	m.t.Helper()
 	page, err := docs.Pages.ReadFile("operate/move-in-recipes.md")
 	m.must(err)
@@ -132,8 +147,9 @@ func (m *recipeRun) block(section, comment string) string {
 	_, text, _ = strings.Cut(text, "\n")
 	text, _, _ = strings.Cut(text, "```")
 	return strings.NewReplacer(
-		"etcdclusters.operator.etcd.io", "configmaps", "etcdclusters.etcd-operator.cozystack.io", "configmaps",
-		"etcdmembers.etcd-operator.cozystack.io", "configmaps", "quorate adopt", "quorate adopt --yes",
+		"etcdclusters.operator.etcd.io", rivalClusters, "etcdclusters.etcd-operator.cozystack.io", rivalClusters,
+		"etcdmembers.operator.etcd.io", rivalMembers, "etcdmembers.etcd-operator.cozystack.io", rivalMembers,
+		"operator_ns=etcd-operator-system", "operator_ns=$ns", "quorate adopt", "quorate adopt --yes",
 		"datastores.kamaji.clastix.io", "datastores.example.com", `"$datastore"`, `"$datastore" -n "$ns"`,
 	).Replace(text)
 }
@@ -148,7 +164,7 @@ func (m *recipeRun) run(commands string) {
 	if m.helm != "" && helm == "" {
 		m.t.Fatalf("%s must be the path of Helm: run this test with make e2e-sources", m.helm)
 	}
-	variables, _, _ := strings.Cut(m.block(m.section, "Prepare"), "\n")
+	variables, _, _ := strings.Cut(m.blockText(m.section, "Prepare"), "\n")
 	setup := fmt.Sprintf(`kubectl() { if [ "$1" = quorate ]; then %q "${@:2}"; else %q kubectl "$@"; fi; }`,
 		m.plugin(), filepath.Join(m.Root, m.Tool()[0]))
 	bash := exec.CommandContext(m.ctx, "bash", "-euo", "pipefail", "-c", setup+"\n"+variables+"\n"+commands)
@@ -190,10 +206,12 @@ func (m *recipeRun) takeOver() {
 	m.t.Helper()
 	commands := cmp.Or(m.block(m.section, "Take over"), m.block("Recipes for charts and operators", "Take over"))
 	if m.hook { // isRefused has created the cluster
-		_, commands, _ = strings.Cut(commands, "apply -f etcd.yaml\n")
+		_, commands, _ = strings.Cut(commands, "apply -f etcd.yaml &&\n")
+		commands = "{\n" + commands
 	}
-	if stop := m.block(m.section, "Stop the source"); stop != "" {
-		commands = strings.Replace(commands, "kubectl quorate adopt", "{\n"+stop+"} &\nkubectl quorate adopt", 1) + "wait $!"
+	if m.hasBarePods() {
+		second := "{ {\n" + m.block(barePods, "Stop the source") + "} & } &&\n"
+		commands = strings.Replace(commands, "kubectl quorate adopt", second+"kubectl quorate adopt", 1) + "wait $!"
 	}
 	m.run(commands + "\n" + m.block(m.section, "Restart the clients"))
 	m.ready()

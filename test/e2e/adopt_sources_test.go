@@ -23,16 +23,15 @@ type recipe struct {
 	hook, tls bool
 	// shortNames reports whether its certificate also has names without the cluster domain.
 	shortNames bool
+	// rival is the operator that runs the source, if any.
+	rival *rivalRelease
 }
 
 const (
-	helmInstall = `helm install "$release" "$chart" -n "$ns" -f "$chart/$values"`
-	helmUpgrade = `helm upgrade "$release" "$chart" -n "$ns" --reuse-values --wait --timeout=2m --set note=unrelated`
-	// rival applies a manifest whose Services are controlled by a ConfigMap, which stands in for an operator's resource.
-	rival = `kubectl -n "$ns" apply -f "$chart"
-uid=$(kubectl -n "$ns" create configmap etcd -o jsonpath='{.metadata.uid}')
-kubectl -n "$ns" patch service etcd -p '{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap",
-  "name":"etcd","uid":"'"$uid"'","controller":true}]}}'`
+	helmInstall       = `helm install "$release" "$chart" -n "$ns" -f "$chart/$values"`
+	helmUpgrade       = `helm upgrade "$release" "$chart" -n "$ns" --reuse-values --wait --timeout=2m --set note=unrelated`
+	applyModel        = `kubectl -n "$ns" apply -f "$chart"`
+	applyThreeMembers = `for n in 0 1 2; do sed "s/\$ns/$ns/g; s/\$n/$n/g" "$chart"; echo ---; done | kubectl -n "$ns" apply -f -`
 )
 
 func recipes() map[string]recipe {
@@ -54,11 +53,27 @@ func recipes() map[string]recipe {
 		},
 		"EtcdIO": {
 			section: "etcd-io's operator", chart: "etcd-io.yaml", name: "etcd", front: "etcd", headless: "etcd",
-			pods: []string{"etcd-0"}, install: rival, upgrade: `kubectl -n "$ns" apply -f "$chart"`,
+			pods: []string{"etcd-0", "etcd-1", "etcd-2"}, install: applyThreeMembers,
+			rival: &rivalRelease{
+				deployment: "etcd-operator-controller-manager", owned: []string{"service/etcd"},
+				clusterFinalizer: "operator.etcd.io/cluster-cleanup", memberFinalizer: "operator.etcd.io/member-cleanup",
+			},
+		},
+		"EtcdIO-0.2": {
+			section: "etcd-io's operator 0.2.0", chart: "etcd-io-0.2.yaml", name: "etcd", front: "etcd", headless: "etcd",
+			pods: []string{"etcd-0"}, install: applyModel, upgrade: applyModel,
+			rival: &rivalRelease{
+				deployment: "etcd-operator-controller-manager",
+				owned:      []string{"service/etcd", "statefulset/etcd", "configmap/etcd-state"},
+			},
 		},
 		"Cozystack": {
 			section: "Cozystack's operator", chart: "cozystack.yaml", name: "etcd", front: "etcd-client", headless: "etcd",
-			pods: []string{"etcd-x7k2p"}, install: rival,
+			pods: []string{"etcd-x7k2p"}, install: applyModel,
+			rival: &rivalRelease{
+				deployment: "etcd-operator", owned: []string{"service/etcd", "service/etcd-client"},
+				memberFinalizer: "etcd-operator.cozystack.io/member-cleanup",
+			},
 		},
 	}
 }
@@ -86,15 +101,29 @@ func TestSources_RecipesKeepEveryAddress(t *testing.T) {
 	}
 }
 
-// prepare installs the source, and runs the recipe's first block.
-func (m *recipeRun) prepare() {
+// installSource starts the source, and waits until it serves.
+func (m *recipeRun) installSource() {
 	m.t.Helper()
 	if m.tls {
 		_, err := m.Run(m.ctx, m.Tool("addon", "cert-manager")...)
 		m.must(err)
 	}
-	m.run(m.install)
+	if m.rival != nil {
+		m.installRival()
+	} else {
+		m.run(m.install)
+	}
 	m.serve()
+}
+
+// prepare installs the source, and runs the recipe's first block.
+func (m *recipeRun) prepare() {
+	m.t.Helper()
+	m.installSource()
+	if m.rival != nil {
+		m.keepsSource(m.block(m.section, "Prepare"))
+		return
+	}
 	if m.hook {
 		m.isRefused(m.name+"-pre-upgrade", "preUpgradeJob.enabled=false")
 	}

@@ -1,7 +1,6 @@
-# What Cozystack's operator creates for a cluster named etcd with one member, whose name is generated.
-# The ConfigMap stands in for the EtcdMember.
-apiVersion: v1
-kind: ConfigMap
+# What Cozystack's operator 0.6.0 creates for a cluster named etcd with one member, whose name is generated.
+apiVersion: example.com/v1
+kind: RivalMember
 metadata:
   name: etcd-x7k2p
   labels: {etcd-operator.cozystack.io/cluster: etcd}
