@@ -176,6 +176,9 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 		strings.Join(lost, ", "))
 	warn(len(t.Members) > int(importer.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
 		"You must stop the others.", len(t.Members), importer.Replicas(set))
+	if operator := importer.OperatorWarning("StatefulSet", set); operator != "" {
+		return append(list, view.Clean(operator))
+	}
 	tool := metadata.ManagerOf(set)
 	warn(tool.Reconciles, "The StatefulSet is managed by %s. Suspend that first, unless it leaves scheduling gates "+
 		"alone, as Argo CD does.", view.Clean(tool.Name))
