@@ -7,10 +7,10 @@ const returnedSource = "If it has an alarm, do not disarm it. If it has none, it
 
 // DetachSteps says how to take a source away from another operator. It has no command to paste, because the deletion
 // is safe only after the steps before it: --cascade=orphan stops the garbage collector, but no finalizer.
-const DetachSteps = "Never delete its resource while that operator runs, or scale the resource to 0, because either can " +
-	"delete the volumes. Scale the operator to 0, and wait until its Pods are gone. Only then remove the finalizers of " +
-	"the resource and of its members' resources, delete them with --cascade=orphan, and start the operator again " +
-	"(docs/operate/move-in-recipes.md#detach-a-source-from-its-operator)"
+const DetachSteps = "Never delete its resource while that operator runs, or scale the resource to 0, because either " +
+	"can delete the volumes. Scale the operator to 0, and wait until its Pods are gone. Only then remove the " +
+	"finalizers of the resource and of its members' resources, delete them with --cascade=orphan, and start the " +
+	"operator again (docs/operate/move-in-recipes.md#detach-a-source-from-its-operator)"
 
 // Actions for takeovers and aliases.
 var (
