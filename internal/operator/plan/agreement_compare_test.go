@@ -39,7 +39,7 @@ func TestAgreement_CompareData_AfterAStartWithoutTheCheck(t *testing.T) {
 		"nor if several differ":              {cluster: woken(1, 1, 1, 2, 3), step: steps.RaiseCorrupt{}},
 		"a single member has no peer":        {cluster: woken(0)},
 		"large data is not hashed": {recorded: 3, cluster: woken(0, 0, 0).Member(1, func(m *state.Member) {
-			m.Probe.DBSizeInUse, m.Probe.DBSize = 2100<<20, 2100<<20
+			m.Probe.DBSizeInUse, m.Probe.DBSize = 9<<20, 9<<20
 		})},
 		"an alarm ends the comparison": {recorded: 3, cluster: woken(0, 0, 0).With(func(c *state.Cluster) {
 			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}}
@@ -50,6 +50,37 @@ func TestAgreement_CompareData_AfterAStartWithoutTheCheck(t *testing.T) {
 			recorded := slices.DeleteFunc(d.Ensures, func(s steps.Step) bool { _, is := s.(steps.RecordCompared); return !is })
 			if !reflect.DeepEqual(d.Step, row.step) || len(recorded) != row.recorded {
 				t.Errorf("got the step %#v and %v, want %#v and %d records", d.Step, recorded, row.step, row.recorded)
+			}
+		})
+	}
+}
+
+func TestAgreement_InitialCheck_TurnedOffAbove8MiB(t *testing.T) {
+	checking := func(inUse string) *statetest.Builder {
+		b := statetest.Formed(3).Database("20Mi", inUse, 0, 2)
+		return b.Member(1, func(m *state.Member) { m.Pod.CheckEnabled = true })
+	}
+	refused := func(m *state.Member) { m.Pod.LastExit = &state.Exit{Code: 1, Message: state.DiffersFromPeers} }
+	for name, row := range map[string]struct {
+		cluster *statetest.Builder
+		off     bool
+	}{
+		"8 MiB keep the check":                    {cluster: checking("8Mi")},
+		"one more byte does not":                  {cluster: checking("8388609"), off: true},
+		"nor in a member that is down":            {cluster: checking("9Mi").Crash(1), off: true},
+		"a member that it has refused keeps it":   {cluster: checking("9Mi").Crash(1).Member(1, refused)},
+		"but not once that member serves again":   {cluster: checking("9Mi").Member(1, refused), off: true},
+		"a Pod without the check is not modified": {cluster: statetest.Formed(3).Database("20Mi", "9Mi", 0, 1, 2)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := row.cluster.Build()
+			var want []steps.Step
+			if m := c.Members[1]; row.off {
+				want = append(want, steps.RecordCompared{Member: m.Name, PodUID: m.Pod.UID, Container: m.Pod.ContainerID, TooLarge: true})
+			}
+			got := slices.DeleteFunc(plan.Next(c).Ensures, func(s steps.Step) bool { _, is := s.(steps.RecordCompared); return !is })
+			if !slices.Equal(got, want) {
+				t.Errorf("got %v, want %v", got, want)
 			}
 		})
 	}
