@@ -28,8 +28,8 @@ func extraFlags() []extraFlag {
 		{always("backend-bbolt-freelist-type"), oneOf("array", "map")},
 		// golang.org/x/crypto/bcrypt: etcd silently takes its default outside these.
 		{always("bcrypt-cost"), number(4, 31)},
-		{graduated("compaction-batch-limit"), number(1, math.MaxInt32)},
-		{graduated("compaction-sleep-interval"), duration(time.Nanosecond)},
+		{graduated(flagBatchLimit), number(1, math.MaxInt32)},
+		{graduated(flagBatchPause), duration(time.Nanosecond)},
 		{always(metadata.FlagGateway), oneOf("true", "false")},
 		{always("grpc-keepalive-interval"), duration(0)},
 		{always(flagMinTime), duration(0)},
