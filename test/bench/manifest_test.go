@@ -73,6 +73,8 @@ func essence(pod *corev1.Pod) corev1.PodSpec {
 			c.Args[i] = name
 		case "--log-outputs":
 			c.Args[i], _, _ = strings.Cut(arg, ",")
+		case "--feature-gates": // a StatefulSet has no operator to turn the check off
+			c.Args[i] = strings.Replace(arg, "$(INITIAL_CLUSTER_CHECK)", "true", 1)
 		}
 	}
 	return *spec
