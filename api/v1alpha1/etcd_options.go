@@ -15,7 +15,7 @@ type EtcdOptions struct {
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('16Mi')) >= 0",message="quotaBackendBytes must be a quantity of at least 16Mi, such as 2Gi"
 	QuotaBackendBytes *resource.Quantity `json:"quotaBackendBytes,omitempty"`
 
-	// autoCompaction discards old revisions periodically. Without it, history is kept until the database is nearly full
+	// autoCompaction discards old revisions periodically. Without it, the operator keeps about the last hour
 	// (see maintenance.compactOnNoSpace). A Periodic retention of an hour or more is safe for a kube-apiserver. Setting
 	// it, or shortening its retention, during a NOSPACE alarm compacts at once.
 	// +optional

@@ -19,7 +19,7 @@ spec:
     reclaimPolicy: Retain # the volumes outlive the EtcdCluster
   etcd:
     quotaBackendBytes: 8Gi
-    autoCompaction: # without it, the operator compacts shortly before the quota
+    autoCompaction: # without it, the operator keeps at least the last hour, if that fits
       mode: Periodic
       retention: 1h
     httpPort: 2382 # port 2379 then serves only gRPC
@@ -69,7 +69,7 @@ spec:
       unusedPercent: 50
       minUnused: 100Mi
     compactOnNoSpace: false # never drop history, even if writes stop
-    keepRevisions: 1000 # how many revisions the operator's compaction keeps
+    keepRevisions: 1000 # the operator's compactions keep at least this many
   inheritedMetadata: # on all objects of the cluster, including PVCs, Services and Secrets
     labels:
       cost-center: "4711"
