@@ -16,8 +16,10 @@ type operation struct {
 	by     *operator
 	method etcdmodel.Method
 	target etcd.Target
-	call   func() error
-	ends   chan error
+	// revision is the oldest that a compaction keeps.
+	revision int64
+	call     func() error
+	ends     chan error
 	// ended is closed when the operator's background work is done.
 	ended chan struct{}
 	left  int
@@ -47,8 +49,8 @@ func (w *world) background(op *operator) func(func()) {
 }
 
 // begin hands the call to the world and waits for it to finish.
-func (c exclusiveClient) begin(method etcdmodel.Method, call func() error) error {
-	o := &operation{method: method, target: c.target, call: call, ends: make(chan error)}
+func (c exclusiveClient) begin(method etcdmodel.Method, revision int64, call func() error) error {
+	o := &operation{method: method, target: c.target, revision: revision, call: call, ends: make(chan error)}
 	c.e.op.calls <- o
 	return <-o.ends
 }
