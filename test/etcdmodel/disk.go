@@ -143,6 +143,7 @@ type entry struct {
 	value    string // of entryPut
 	number   int64  // of entryOverwrite its size in bytes, of entryCompact the revision, of entryPadding the entries
 	restored *store // of a salvage's last entry: the database that a new member gets as a snapshot
+	kept     bool   // of entryOverwrite: it has a key of its own, so it replaces nothing and stays
 	legacy   bool   // written by the v2 API of etcd 3.5
 	err      error  // why applying it was refused, the same on every member
 }

@@ -29,10 +29,20 @@ type space struct {
 	// smaller is when another member last had a smaller volume, by the UID of the PVC.
 	smaller map[types.UID]time.Time
 	helped  time.Time
+	// written are the large writes since a database was last too large for its history, by cluster ID.
+	written map[uint64][]datedRevision
+}
+
+type datedRevision struct {
+	revision int64
+	at       time.Time
 }
 
 func newSpace() space {
-	return space{expandable: true, quotas: map[uint64]int64{}, smaller: map[types.UID]time.Time{}}
+	return space{
+		expandable: true, quotas: map[uint64]int64{}, smaller: map[types.UID]time.Time{},
+		written: map[uint64][]datedRevision{},
+	}
 }
 
 // expand is the storage provider: a volume grows to its PVC's request one tick later.
@@ -97,6 +107,7 @@ func (w *world) fill(bytes int64) {
 		err := w.etcd.Overwrite(string(pod.UID), bytes)
 		if err == nil {
 			w.log("a client writes %d MiB through %s", bytes>>20, pod.Name)
+			w.noteWrite(pod)
 			return
 		}
 		if strings.Contains(err.Error(), "space exceeded") {
