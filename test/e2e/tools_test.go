@@ -194,7 +194,9 @@ func TestTools_MissingImageGetsOneNewPod(t *testing.T) {
 
 func TestTools_AutoCompactionResolvesFullQuota(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(1, fixedQuota("32Mi")))
+	c := newWorld(t).create("demo", spec(1, fixedQuota("32Mi"), func(s *v1alpha1.EtcdClusterSpec) {
+		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: new(false)}
+	}))
 	c.ready()
 	kept := c.fill()
 	etcd, err := c.members.Client(c.ctx, "demo-0")
@@ -215,9 +217,10 @@ func TestTools_AutoCompactionResolvesFullQuota(t *testing.T) {
 	}
 	c.eventually("writing until a defragmentation no longer helps", settle, func(context.Context) string {
 		overwrite(50)
-		return framework.Mentions(c.get(), v1alpha1.ConditionDegraded, "lower maintenance.keepRevisions")
+		return framework.Mentions(c.get(), v1alpha1.ConditionDegraded, "set maintenance.compactOnNoSpace")
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
+		s.Maintenance = nil
 		s.Etcd.AutoCompaction = &v1alpha1.AutoCompaction{Mode: v1alpha1.AutoCompactionPeriodic, Retention: "1h"}
 	})
 	c.ready()
