@@ -72,7 +72,9 @@ func restore() Step {
 func create(version string) Step { return createWithVolumes(version, "512Mi") }
 
 func createWithVolumes(version, size string) Step {
+	// The judge needs every revision.
 	const spec = `{"replicas": 3, "version": %q, "repair": {"after": "20s"}, "tls": {"clientGrace": "2s"},
+		"maintenance": {"compactOnNoSpace": false},
 		"storage": {"size": %q, "storageClassName": %q, "reclaimPolicy": "Delete"}}`
 	return Step{
 		Name: "create", meanwhile: (*scenario).beginChapter, spared: fault.Destroys,
