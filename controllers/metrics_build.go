@@ -2,12 +2,23 @@ package controllers
 
 import (
 	"cmp"
+	"context"
 	"runtime/debug"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
-// registerBuildInfo exports the version of the running operator. If the metric is absent, no operator is running.
+// exportBuildInfo exports the version once this replica leads. A standby reconciles nothing, so it must not silence
+// the alert about the metric's absence. A replica that loses the Lease exits.
+func exportBuildInfo(mgr manager.Manager, registry prometheus.Registerer, version string) error {
+	// The manager starts a plain Runnable only in the leader.
+	return mgr.Add(manager.RunnableFunc(func(context.Context) error {
+		registerBuildInfo(registry, version)
+		return nil
+	}))
+}
+
 func registerBuildInfo(registry prometheus.Registerer, version string) {
 	revision := ""
 	if info, ok := debug.ReadBuildInfo(); ok {
