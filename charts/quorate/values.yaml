@@ -28,9 +28,10 @@ defaultPeerAddresses: ""
 # restricted operator cannot read nodes, so it cannot detect node failures.
 namespaces: []
 
-# One replica is enough, because etcd keeps running without the operator. Extra replicas are standbys. Run two if
-# clients use a Service of a source that was taken over, because the operator maintains its endpoints.
-replicas: 1
+# One replica leads, and a standby takes over if the leader's node fails. Defaults to 2, or to 1 if namespaces is set,
+# because a restricted operator may share a quota with members. Run two anyway if clients use a Service of a source
+# that was taken over, because the operator maintains its endpoints.
+replicas: ""
 
 crds:
   # Install and upgrade the CRDs, and the admission policies against deletions and CRD rollbacks, with this release.
@@ -55,6 +56,7 @@ resources:
 nodeSelector: {}
 # Added to the default tolerations, which evict the operator from a failed node after 30 seconds.
 tolerations: []
+# Added to the default podAntiAffinity, which prefers separate nodes. Your own podAntiAffinity replaces that.
 affinity: {}
 topologySpreadConstraints: []
 priorityClassName: system-cluster-critical

@@ -5,8 +5,14 @@ metadata:
   labels:
     app.kubernetes.io/component: controller-manager
 spec:
-  # One replica is enough, because etcd keeps running without the operator. Extra replicas are standbys.
-  replicas: 1
+  # One replica leads. The standby takes over if the leader's node fails, which is when the members there need it.
+  # There is no PodDisruptionBudget: etcd keeps running without the operator, so it should never block a drain.
+  replicas: 2
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      # Two replicas need no room for a third. This rounds down, so a single replica runs until its successor is ready.
+      maxUnavailable: 50%
   selector:
     matchLabels:
       app.kubernetes.io/name: quorate
@@ -25,6 +31,20 @@ spec:
       enableServiceLinks: false
       nodeSelector:
         kubernetes.io/os: linux
+      # Only a preference, so that one node can run both replicas. Unlike a spread constraint, it leaves the scheduler's
+      # default spreading over zones in place.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: quorate
+                    app.kubernetes.io/component: controller-manager
+                # Ignore the Pods that a rollout replaces, or both new ones may end up on the one node without them.
+                matchLabelKeys: [pod-template-hash]
       # Leave a failed node sooner than the default 5 minutes, so that the operator can repair the members on it.
       tolerations:
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}

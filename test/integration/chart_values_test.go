@@ -241,6 +241,7 @@ func TestChartValues_Invalid(t *testing.T) {
 		"image.name=registry.example/quorate":     "a name that image does not have",
 		"image.repository=registry.example/q:v1":  "a repository with a tag",
 		"defaultPeerAddresses=None":               "an unknown value",
+		"replicas=two":                            "a string instead of a number",
 		"namespaces=shop":                         "a string instead of a list",
 		"etcdImage.repository=https://r.example/": "an address",
 

@@ -7,7 +7,12 @@ quorate.configure applies the values to the operator's Deployment. It renders no
 {{- $template := $spec.template }}
 {{- $pod := $template.spec }}
 {{- $container := first $pod.containers }}
+{{- /* Any number wins, also 0. Without leader election, a second replica would not be a standby. */}}
+{{- if not (has (kindOf $values.replicas) (list "string" "invalid")) }}
 {{- $_ := set $spec "replicas" $values.replicas }}
+{{- else if or $values.namespaces (has "--leader-elect=false" $values.extraArgs) }}
+{{- $_ := set $spec "replicas" 1 }}
+{{- end }}
 {{- $metadata := .deployment.metadata }}
 {{- $_ := set $metadata "labels" (merge $metadata.labels $values.deploymentLabels) }}
 {{- with $values.deploymentAnnotations }}
@@ -25,8 +30,11 @@ quorate.configure applies the values to the operator's Deployment. It renders no
 {{- $_ := set $pod "nodeSelector" (merge (dict) $values.nodeSelector $pod.nodeSelector) }}
 {{- $_ := set $pod "tolerations" (concat $pod.tolerations $values.tolerations) }}
 {{- $_ := set $pod "serviceAccountName" (include "quorate.name" (dict "root" .root "name" $pod.serviceAccountName)) }}
+{{- range $kind, $rules := $values.affinity }}
+{{- $_ := set $pod.affinity $kind $rules }}
+{{- end }}
 {{- $_ := unset $pod "priorityClassName" }}
-{{- range $field := list "affinity" "imagePullSecrets" "priorityClassName" "topologySpreadConstraints" }}
+{{- range $field := list "imagePullSecrets" "priorityClassName" "topologySpreadConstraints" }}
 {{- with index $values $field }}
 {{- $_ := set $pod $field . }}
 {{- end }}

@@ -14,3 +14,6 @@ patches:
   - target: {kind: Deployment, name: quorate-controller-manager}
     patch: |-
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --nodes=false}
+# It may share a namespace with members, and a standby could use up the quota that a member needs to restart.
+replicas:
+  - {name: quorate-controller-manager, count: 1}
