@@ -61,7 +61,7 @@ func (r *runner) loadMutant(ctx context.Context, image string, mutations []mutat
 	)
 }
 
-// switchOperator returns when the only operator runs this image.
+// switchOperator returns when the leading operator runs this image.
 func (r *runner) switchOperator(ctx context.Context, image string) error {
 	namespace, deployment := "--namespace="+framework.OperatorNamespace, "deployment/"+framework.OperatorDeployment
 	err := r.commands(ctx,

@@ -10,8 +10,7 @@ import (
 	"testing"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	"k8s.io/apimachinery/pkg/types"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/test/framework"
 )
@@ -57,7 +56,7 @@ func (w *world) outside(made string) *install {
 	w.t.Helper()
 	r := &install{world: w, dir: w.t.TempDir()}
 	w.must(os.CopyFS(r.dir, os.DirFS(made)))
-	shared := r.deployment().Spec.Template.Spec.Containers[0].Image
+	shared := r.operatorDeployment().Spec.Template.Spec.Containers[0].Image
 	w.t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 		defer cancel()
@@ -109,27 +108,11 @@ func (r *install) upgrade(args ...string) {
 	}, args...)...)
 }
 
-func (r *install) deployment() *appsv1.Deployment {
-	r.t.Helper()
-	d := &appsv1.Deployment{}
-	r.must(r.Client.Get(r.ctx, types.NamespacedName{
-		Namespace: framework.OperatorNamespace, Name: framework.OperatorDeployment,
-	}, d))
-	return d
-}
-
-// runs waits until the only operator runs this image.
+// runs waits until all replicas of the operator run this image.
 func (r *install) runs(image string) {
 	r.t.Helper()
-	r.eventually("waiting for the operator "+image, settle, func(ctx context.Context) string {
-		pods, err := r.OperatorPods(ctx)
-		if err != nil {
-			return err.Error()
-		}
-		if len(pods) != 1 || !framework.PodReady(&pods[0]) || !strings.HasPrefix(pods[0].Spec.Containers[0].Image, image) {
-			return "it is not running yet, or an old one still is"
-		}
-		return ""
+	r.operatorRolledOut("the operator "+image, func(pod *corev1.Pod) bool {
+		return strings.HasPrefix(pod.Spec.Containers[0].Image, image)
 	})
 }
 
@@ -163,12 +146,7 @@ func TestInstall_HelmTakesOverUpgradesAndUninstalls(t *testing.T) {
 	r.runs(releaseImage + ":" + releaseVersion + "@sha256:")
 	c.ready()
 	r.upgrade("--set=extraArgs={--zap-log-level=debug}", "--set=podLabels.upgraded=yes")
-	r.eventually("waiting for the upgraded operator", settle, func(ctx context.Context) string {
-		if pods, err := r.OperatorPods(ctx); err != nil || len(pods) != 1 || pods[0].Labels["upgraded"] != "yes" {
-			return "it is not the only operator"
-		}
-		return ""
-	})
+	r.operatorRolledOut("the upgraded operator", func(pod *corev1.Pod) bool { return pod.Labels["upgraded"] == "yes" })
 	c.ready()
 	c.remade(before, false, false)
 

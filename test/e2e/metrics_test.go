@@ -62,7 +62,7 @@ func (w *world) lacksSeries(url, token, series string) string {
 	return ""
 }
 
-// operatorAddress is where a port of the operator can be reached from here.
+// operatorAddress is where a port of the leading operator can be reached from here.
 func (w *world) operatorAddress(port int) string {
 	w.t.Helper()
 	pod, err := w.OperatorPod(w.ctx)

@@ -12,11 +12,9 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -30,10 +28,7 @@ const namespacedSuffix = "-namespaced"
 // already: the CRDs and the operator's namespace.
 func (w *world) namespacedOperator(namespaces ...string) []*unstructured.Unstructured {
 	w.t.Helper()
-	shared := &appsv1.Deployment{}
-	w.must(w.Client.Get(w.ctx, types.NamespacedName{
-		Namespace: framework.OperatorNamespace, Name: framework.OperatorDeployment,
-	}, shared))
+	shared := w.operatorDeployment()
 	const base = "bin/deploy-namespaced" // two directories below the root, as make requires
 	overlay := base + namespacedSuffix
 	w.t.Cleanup(func() {
@@ -72,7 +67,7 @@ func (w *world) replaceOperator(objects []*unstructured.Unstructured) {
 		for _, object := range objects {
 			errs = append(errs, client.IgnoreNotFound(w.Client.Delete(ctx, object)))
 		}
-		errs = append(errs, w.awaitNoOperator(ctx), w.removeLease(ctx), w.ScaleOperator(ctx, 1))
+		errs = append(errs, w.awaitNoOperator(ctx), w.removeLease(ctx), w.StartOperator(ctx))
 		if err := errors.Join(errs...); err != nil {
 			w.t.Errorf("restart the shared operator: %v", err)
 		}

@@ -81,13 +81,14 @@ func (w *world) copyOperator() []*unstructured.Unstructured {
 	return objects
 }
 
+// operatorPodIn returns one of the replicas, which have the same labels and image.
 func (w *world) operatorPodIn(namespace string) *corev1.Pod {
 	w.t.Helper()
 	var pods corev1.PodList
 	w.eventually("waiting for the operator in "+namespace, settle, func(ctx context.Context) string {
 		err := w.Client.List(ctx, &pods, client.InNamespace(namespace), framework.OperatorSelector())
-		if err != nil || len(pods.Items) != 1 || !framework.PodReady(&pods.Items[0]) {
-			return fmt.Sprintf("there are %d Pods (%v), want one that is ready", len(pods.Items), err)
+		if err != nil || len(pods.Items) != framework.OperatorReplicas || !framework.PodReady(&pods.Items[0]) {
+			return fmt.Sprintf("there are %d Pods (%v), want %d and the first one ready", len(pods.Items), err, framework.OperatorReplicas)
 		}
 		return ""
 	})

@@ -65,7 +65,7 @@ func TestOperator_ClustersServeAndNamespacesDeleteWithoutIt(t *testing.T) {
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		if err := w.ScaleOperator(ctx, 1); err != nil {
+		if err := w.StartOperator(ctx); err != nil {
 			t.Errorf("start the operator again: %v", err)
 		}
 	})
@@ -81,7 +81,7 @@ func TestOperator_ClustersServeAndNamespacesDeleteWithoutIt(t *testing.T) {
 	c.restarted(victim)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { *s.Replicas = 1 })
 	writing.continues()
-	w.must(w.ScaleOperator(w.ctx, 1))
+	w.must(w.StartOperator(w.ctx))
 	c.ready()
 	writing.nothingLost()
 	writing.gapAtMost(tolerable)

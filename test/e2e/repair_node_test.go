@@ -170,12 +170,9 @@ func (w *world) nodeReady(node string) {
 // operatorNode returns the node of the active operator.
 func (w *world) operatorNode() string {
 	w.t.Helper()
-	pods, err := w.OperatorPods(w.ctx)
+	leader, err := w.OperatorPod(w.ctx)
 	w.must(err)
-	if len(pods) != 1 {
-		w.t.Skipf("%d operators are running, and the active one is unknown", len(pods))
-	}
-	return pods[0].Spec.NodeName
+	return leader.Spec.NodeName
 }
 
 // remain checks for a while that the membership does not change.

@@ -39,7 +39,7 @@ func TestTLS_MembersDownWithExpiredCertificatesRecover(t *testing.T) {
 	cas.isUnavailable()
 
 	start := time.Now()
-	w.must(w.ScaleOperator(w.ctx, 1))
+	w.must(w.StartOperator(w.ctx))
 	for c, before := range map[*cluster]expiring{leaves: withLeaves, cas: withCAs} {
 		c.certificatesValid()
 		t.Logf("%s is Ready %s after the start of the operator", c.key.Name, time.Since(start).Round(time.Second))
@@ -64,7 +64,7 @@ func TestTLS_AllSecretsDeletedWhileOperatorIsDown(t *testing.T) {
 
 	w.stopOperator()
 	c.kubectl("delete", "secret", "--all")
-	w.must(w.ScaleOperator(w.ctx, 1))
+	w.must(w.StartOperator(w.ctx))
 	c.kubectl("wait", "--for=create", "--timeout=2m", "secret/demo-peer-ca")
 	c.kubectl("wait", "--for=create", "--timeout=2m", "secret/demo-client-ca")
 	c.rotated(old)
@@ -95,7 +95,7 @@ func (w *world) stopOperator() {
 	w.t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		if err := w.ScaleOperator(ctx, 1); err != nil {
+		if err := w.StartOperator(ctx); err != nil {
 			w.t.Errorf("start the operator again: %v", err)
 		}
 	})

@@ -52,7 +52,8 @@ type Objects struct {
 	// Pods of members, by name.
 	Pods corev1.PodList
 	// Source has the Pods of the etcd that the cluster takes over, if any.
-	Source       corev1.PodList
+	Source corev1.PodList
+	// OperatorNode is the node of the leading operator; empty while there is none.
 	OperatorNode string
 	secrets      corev1.SecretList
 	lease        coordinationv1.Lease
@@ -92,8 +93,8 @@ func (c *Cluster) readObjects(ctx context.Context) {
 			client.ObjectKey{Namespace: framework.OperatorNamespace, Name: metadata.OperatorLease}, &o.lease)),
 	)
 	operators, errOperators := c.OperatorPods(ctx) // a container's last exit stays in its status for a later read
-	for _, pod := range operators {
-		o.OperatorNode = pod.Spec.NodeName
+	if leader := framework.LeaseHolder(&o.lease, operators); leader != nil {
+		o.OperatorNode = leader.Spec.NodeName
 	}
 	if err == nil && errOperators == nil {
 		c.objects.Store(o)

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// OperatorUsage reads the operator's metrics.
+// OperatorUsage reads the leading operator's metrics.
 func (c *Cluster) OperatorUsage(ctx context.Context) (history.Usage, error) {
 	u := history.Usage{At: c.Now(), Members: len(c.Look().Serving())}
 	pod, err := c.OperatorPod(ctx)

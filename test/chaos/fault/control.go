@@ -25,13 +25,13 @@ func (s *scene) killAPIServer(ctx context.Context) error {
 }
 
 func (s *scene) removeOperator(ctx context.Context) error {
-	s.cure(func(ctx context.Context) error { return s.ScaleOperator(ctx, 1) })
+	s.cure(s.StartOperator)
 	ctx, cancel := context.WithTimeout(ctx, aimTime)
 	defer cancel()
 	return s.ScaleOperator(ctx, 0)
 }
 
-// cutOperator leaves the operator with the API server, and without the members.
+// cutOperator leaves the leading operator with the API server, and without the members.
 func (s *scene) cutOperator(ctx context.Context) error {
 	pod, err := s.OperatorPod(ctx)
 	if err != nil {
@@ -81,7 +81,7 @@ func (s *scene) killOperatorAfterSteps(ctx context.Context) error {
 	return nil
 }
 
-// killOperatorAfter waits for one more act. Pod and Lease go, too, or the next operator would wait for 15 s or longer.
+// killOperatorAfter waits for one more act. Pods and Lease go, too, or the next operator would wait for 15 s or longer.
 func (s *scene) killOperatorAfter(ctx context.Context, acts int) error {
 	pod, err := s.OperatorPod(ctx)
 	if err != nil {
@@ -97,6 +97,18 @@ func (s *scene) killOperatorAfter(ctx context.Context, acts int) error {
 	if err := process.Kill(); err != nil {
 		return err
 	}
+	s.killStandbys(ctx)
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: metadata.OperatorLease}}
 	return errors.Join(s.KillOperator(ctx), client.IgnoreNotFound(s.Client.Delete(ctx, lease)))
+}
+
+// killStandbys keeps a standby from taking the Lease just before its Pod is deleted, after which it cannot release it.
+// One that is missed can only delay the next operator.
+func (s *scene) killStandbys(ctx context.Context) {
+	pods, _ := s.OperatorPods(ctx)
+	for _, pod := range pods {
+		if process, err := framework.Process(&pod, operatorProgram); err == nil {
+			_ = process.Kill()
+		}
+	}
 }

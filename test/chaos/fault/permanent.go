@@ -33,8 +33,7 @@ func PermanentKinds() []Kind {
 	}
 }
 
-// killNode spares the operator's node. Kubernetes takes five minutes to move the operator, which would be all that the
-// fault measures.
+// killNode spares the leading operator's node, so that the fault measures the repair and not the operator's failover.
 func (s *scene) killNode(ctx context.Context) error {
 	operator, err := s.OperatorPod(ctx)
 	if err != nil {

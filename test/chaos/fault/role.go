@@ -15,7 +15,7 @@ const (
 	Follower Role = "a follower"
 	// Newest has the youngest Pod: it is often a learner, or has just restarted.
 	Newest Role = "the newest"
-	// Remote does not share a node with the operator.
+	// Remote does not share a node with the leading operator.
 	Remote Role = "a member on another node than the operator"
 )
 

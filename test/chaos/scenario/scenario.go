@@ -121,7 +121,7 @@ func (s *scenario) endChapter(ctx context.Context, asked func(history.Look) []hi
 
 func (s *scenario) cleanUp(ctx context.Context) error {
 	if s.unattended {
-		if err := s.ScaleOperator(ctx, 1); err != nil {
+		if err := s.StartOperator(ctx); err != nil {
 			return err
 		}
 	}
