@@ -162,28 +162,8 @@ func (w *world) givenUp(node string) {
 	w.eventually("waiting until Kubernetes gives "+node+" up", settle, w.NodeIsReady(node, false))
 }
 
-// awayFromOperator moves the operator off this node, so that the fault does not affect it.
+// awayFromOperator moves the leading operator off this node, so that the fault does not affect it.
 func (w *world) awayFromOperator(node string) {
 	w.t.Helper()
-	w.must(framework.Eventually(w.ctx, func(ctx context.Context) string {
-		pods, err := w.OperatorPods(ctx)
-		if err != nil {
-			return err.Error()
-		}
-		for _, p := range pods {
-			if p.Spec.NodeName == node && p.DeletionTimestamp == nil {
-				if _, err := w.Run(ctx, w.Kubectl("cordon", node)...); err != nil {
-					return err.Error()
-				}
-				if err := w.KillOperator(ctx); err != nil {
-					return err.Error()
-				}
-				return "the operator runs on " + node
-			}
-		}
-		if _, err = w.Run(ctx, w.Kubectl("uncordon", node)...); err != nil {
-			return err.Error()
-		}
-		return ""
-	}))
+	w.must(w.MoveOperatorOff(w.ctx, node))
 }
