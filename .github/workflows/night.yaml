@@ -48,6 +48,7 @@ jobs:
           - make bench ARGS="-enforce -only=faults"
           - make bench ARGS="-enforce -only=planned,throughput"
           - make bench ARGS="-enforce -only=cold,dns-cache,rest,issue"
+          - make bench ARGS="-enforce -only=cold-restart,dead-node"
           - make bench-archive ARGS=-enforce
           - make bench-commands ARGS=-enforce
           - make bench-recovery ARGS=-enforce

@@ -36,7 +36,9 @@ func (s *stage) serviceAddress() string {
 
 // connect returns etcd's Go client with its default settings, including gRPC's growing backoff between dials. It
 // connects from a node, through the cluster's DNS and kube-proxy. members is how many endpoints it knows.
-func (s *stage) connect(ctx context.Context, r route, members int) (*clientv3.Client, error) {
+func (s *stage) connect(
+	ctx context.Context, r route, members int, settings ...func(*clientv3.Config),
+) (*clientv3.Client, error) {
 	show, err := s.observer.credentials(ctx)
 	if err != nil {
 		return nil, err
@@ -54,6 +56,9 @@ func (s *stage) connect(ctx context.Context, r route, members int) (*clientv3.Cl
 		if config.Endpoints, err = s.subject.endpoints(ctx, members); err != nil {
 			return nil, err
 		}
+	}
+	for _, set := range settings {
+		set(&config)
 	}
 	return clientv3.New(config)
 }

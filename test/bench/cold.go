@@ -60,7 +60,19 @@ func coldTurns(ctx context.Context, e *framework.Environment, o options, r *resu
 	})
 }
 
-func (s *stage) onColdDisks(ctx context.Context, job planned, r *results) (err error) {
+func (s *stage) onColdDisks(ctx context.Context, job planned, r *results) error {
+	return s.withColdDisks(ctx, func() error {
+		result := plannedResult{Port: s.options.port}
+		if err := s.underApplications(ctx, job, &result); err != nil {
+			return err
+		}
+		r.Cold = append(r.Cold, coldResult{job.name, result.Runs[0]})
+		return nil
+	})
+}
+
+// withColdDisks empties the page cache of all members, and limits their reads until do returns.
+func (s *stage) withColdDisks(ctx context.Context, do func() error) (err error) {
 	members, err := s.observer.members(ctx)
 	if err != nil {
 		return err
@@ -72,12 +84,7 @@ func (s *stage) onColdDisks(ctx context.Context, job planned, r *results) (err e
 		}
 		defer func() { err = errors.Join(err, undo()) }()
 	}
-	result := plannedResult{Port: s.options.port}
-	if err := s.underApplications(ctx, job, &result); err != nil {
-		return err
-	}
-	r.Cold = append(r.Cold, coldResult{job.name, result.Runs[0]})
-	return nil
+	return do()
 }
 
 func (s *stage) stayIdle(ctx context.Context) error {

@@ -46,6 +46,8 @@ func (r *results) judge(g *gate.Gate) error {
 	r.judgeThroughput(g)
 	r.judgePlanned(g)
 	r.judgeCold(g)
+	r.judgeColdRestart(g)
+	r.judgeDeadNode(g)
 	r.judgeCaches(g)
 	for _, m := range r.Measurements {
 		name := r.title(m)

@@ -22,8 +22,13 @@ func parseFlags(args []string) (options, error) {
 // enforced judges the results as -enforce does, but by the records in testdata, which -record does not change.
 func enforced(t *testing.T, r *results) (passed bool, output string) {
 	t.Helper()
+	return enforcedBy(t, "testdata/recorded.csv", r)
+}
+
+func enforcedBy(t *testing.T, records string, r *results) (passed bool, output string) {
+	t.Helper()
 	g := gate.New("bench")
-	if _, err := parse(g, []string{"-enforce", "-records", "testdata/recorded.csv"}); err != nil {
+	if _, err := parse(g, []string{"-enforce", "-records", records}); err != nil {
 		t.Fatal(err)
 	}
 	var out strings.Builder
@@ -146,6 +151,10 @@ func TestJudge_RecordsMatchOperations(t *testing.T) {
 	for _, f := range slowFaults() {
 		measured.Insert(f.name)
 	}
+	for _, d := range nodeDeaths() {
+		measured.Insert(d.name + failedConnections)
+	}
+	measured.Insert(coldRestartPause)
 	measured.Delete(inBursts)
 	if !recorded.Equal(measured) {
 		t.Errorf("not recorded: %q; not measured: %q",
@@ -166,6 +175,37 @@ func TestJudge_FailsIfClientsNeverRecover(t *testing.T) {
 			var out strings.Builder
 			if passed := g.Finish(&out, r.judge(g)); passed != want {
 				t.Errorf("%s, recovered after %s: passed is %t:\n%s", f.name, took, passed, out.String())
+			}
+		}
+	}
+}
+
+// The records must be low enough to reject an operator that is no better than the StatefulSet.
+func TestJudge_DeadNode(t *testing.T) {
+	for _, d := range nodeDeaths() {
+		for took, want := range map[float64]bool{7: true, 49: false} {
+			r, name := &results{TLS: true}, d.name+failedConnections
+			r.compareDeadNode(slices.Concat(runs(true, name, sizeSmall, 50), runs(false, name, sizeSmall, took)))
+			passed, output := enforcedBy(t, "recorded.csv", r)
+			if goalMet := strings.HasSuffix(output, "1 of 1 goals met"); passed != want || goalMet != (want && d.goal > 0) {
+				t.Errorf("%s for %g s: passed is %t: %s", name, took, passed, output)
+			}
+		}
+	}
+}
+
+func TestJudge_ColdRestartTakesTheWorstRouteAndRun(t *testing.T) {
+	for pause, want := range map[float64]string{
+		0.9: "0 of 1 figures regressed, 0 not recorded; 1 of 1 goals met",
+		1.1: "0 of 1 figures regressed, 0 not recorded; 0 of 1 goals met",
+		7:   "1 of 1 figures regressed, 0 not recorded; 0 of 1 goals met",
+	} {
+		for _, route := range routes() {
+			r, samples := &results{TLS: true}, runs(false, coldRestart, sizeSmall, 9, 9, 9)
+			samples[1].writing = map[string]float64{coldRestart + string(route) + longestGap: pause}
+			r.compareColdRestart(samples, 300)
+			if _, output := enforcedBy(t, "recorded.csv", r); !strings.HasSuffix(output, want) {
+				t.Errorf("a pause of %g s through the %s: want %q: %s", pause, route, want, output)
 			}
 		}
 	}

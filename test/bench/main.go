@@ -61,10 +61,12 @@ const (
 	partRepair    = "repair"
 	partRest      = "rest"
 
-	partThroughput = "throughput"
-	partPlanned    = "planned"
-	partCold       = "cold"
-	partDNSCache   = "dns-cache"
+	partThroughput  = "throughput"
+	partDeadNode    = "dead-node"
+	partColdRestart = "cold-restart"
+	partPlanned     = "planned"
+	partCold        = "cold"
+	partDNSCache    = "dns-cache"
 )
 
 type options struct {
@@ -95,6 +97,8 @@ type options struct {
 	// planned are the names of those operations, and fragmented is the size of the database to defragment, in MB.
 	planned    []string
 	fragmented int
+	// withoutInitialCheck leaves the baseline's corruption check at a start off, as etcd does by default.
+	withoutInitialCheck bool
 }
 
 func main() {
@@ -134,7 +138,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.BoolVar(&o.blockMetrics, "block-metrics", false, "keep the operator from port 2381 while a member is slow")
 	ports := fs.String("ports", portSeparate+","+portShared, "kinds of HTTP port, for throughput and planned")
 	planned := fs.String("planned", strings.Join(plannedNames(), ","), "comma-separated operations of the part planned")
-	fs.IntVar(&o.fragmented, "fragmented", 300, "megabytes in the database of the parts cold and planned")
+	fs.IntVar(&o.fragmented, "fragmented", 300, "megabytes in the database of the parts cold, cold-restart and planned")
 	fs.StringVar(&o.json, "json", "bin/bench.json", "file for the results, below the checkout's top directory")
 	if err := g.Parse(fs, args); err != nil {
 		return o, err
@@ -233,7 +237,7 @@ func (o options) manifest(namespace, name string, now time.Time) (manifest, erro
 	c := o.cluster(namespace, name, 1)
 	m := manifest{
 		Namespace: namespace, Cluster: name, Version: o.version, Size: o.size.String(),
-		Quota: member.QuotaBackendBytes(c, o.size.Value()),
+		Quota: member.QuotaBackendBytes(c, o.size.Value()), InitialCheck: !o.withoutInitialCheck,
 	}
 	for _, arg := range member.Pod(c, state.Incarnation{Version: o.version}, state.Start{}).Spec.Containers[0].Args {
 		if count, found := strings.CutPrefix(arg, "--snapshot-count="); found {

@@ -26,6 +26,8 @@ type manifest struct {
 	Quota int64
 	// SnapshotCount is etcd's --snapshot-count, which the operator derives from the size of the volume.
 	SnapshotCount string
+	// InitialCheck is etcd's feature gate InitialCorruptCheck.
+	InitialCheck bool
 	// InitialCluster and State are etcd's --initial-cluster and --initial-cluster-state.
 	InitialCluster, State string
 	Replicas              int

@@ -28,7 +28,7 @@ func faultParts() []string {
 // parts are all of them.
 func parts() []string {
 	return slices.Concat([]string{partIssue}, operationParts(), faultParts(),
-		[]string{partThroughput, partPlanned, partCold, partDNSCache, partRest})
+		[]string{partThroughput, partPlanned, partCold, partColdRestart, partDeadNode, partDNSCache, partRest})
 }
 
 // expandGroups returns the parts that a value of -only stands for.
@@ -48,7 +48,8 @@ func expandGroups(only string) (names []string) {
 // the small database, planned the upgrade, and cold the defragmentation.
 func useShortForm(fs *flag.FlagSet) (err error) {
 	values := map[string]string{
-		"only":    "create,scale,volume,kill,leader,all-pods,wake,restart,repair,hung-disk,planned,cold,dns-cache,rest",
+		"only": "create,scale,volume,kill,leader,all-pods,wake,restart,repair,hung-disk,planned,cold," +
+			"cold-restart,dead-node,dns-cache,rest",
 		"planned": "replacement,eviction,upgrade", // they include a removal, a Pod deletion and a rolling restart
 		"repeats": "1", "rounds": "1", "rest": "1m", "sizes": sizeLarge, "ports": portShared,
 	}
@@ -77,8 +78,8 @@ func (o options) selectedParts() (selected []part) {
 		others = append(others, part{name, oneFault, slowTurns})
 	}
 	others = append(others, part{partThroughput, o, throughputTurns}, part{partPlanned, o, plannedTurns},
-		part{partCold, o, coldTurns}, part{partDNSCache, o, cacheTurns}, part{partRest, o, restTurn},
-		part{partIssue, o, issueTurn})
+		part{partCold, o, coldTurns}, part{partColdRestart, o, coldRestartTurns}, part{partDeadNode, o, deadNodeTurns},
+		part{partDNSCache, o, cacheTurns}, part{partRest, o, restTurn}, part{partIssue, o, issueTurn})
 	return append(selected, slices.DeleteFunc(others, func(p part) bool { return !o.wants(p.name) })...)
 }
 

@@ -41,8 +41,8 @@ func TestMeasureParts_ContinuesAndRepeatsOnlyTimes(t *testing.T) {
 }
 
 func TestParse_ShortForm(t *testing.T) {
-	const short = "operations hung-disk planned cold dns-cache rest"
-	all := "operations " + strings.Join(faultParts(), " ") + " throughput planned cold dns-cache rest issue"
+	const short = "operations hung-disk planned cold cold-restart dead-node dns-cache rest"
+	all := "operations " + strings.Join(faultParts(), " ") + " throughput planned cold cold-restart dead-node dns-cache rest issue"
 	for args, want := range map[string]struct {
 		parts   string
 		repeats int

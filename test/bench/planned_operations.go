@@ -188,8 +188,16 @@ func (s *stage) fragment(ctx context.Context) error {
 }
 
 func (s *stage) fill(ctx context.Context) error {
+	if err := s.patch(defragmentationMode, v1alpha1.DefragmentationDisabled)(ctx); err != nil {
+		return err
+	}
+	return s.writeFragments(ctx)
+}
+
+// writeFragments writes the megabytes of -fragmented, so that freeSpace can delete two thirds of them.
+func (s *stage) writeFragments(ctx context.Context) error {
 	leader, _, err := s.observer.leader(ctx)
-	if err = errors.Join(err, s.patch(defragmentationMode, v1alpha1.DefragmentationDisabled)(ctx)); err != nil {
+	if err != nil {
 		return err
 	}
 	value := make([]byte, largeValue)

@@ -35,10 +35,12 @@ type results struct {
 	Issuing  *issuing      `json:"issuing,omitempty"`
 	Rest     *rest         `json:"rest,omitempty"`
 	// Throughput has the kind of port in place of a size.
-	Throughput []measurement    `json:"throughput,omitempty"`
-	Planned    []*plannedResult `json:"planned,omitempty"`
-	Caches     []cacheResult    `json:"dnsCaches,omitempty"`
-	Cold       []coldResult     `json:"cold,omitempty"`
+	Throughput  []measurement    `json:"throughput,omitempty"`
+	Planned     []*plannedResult `json:"planned,omitempty"`
+	Caches      []cacheResult    `json:"dnsCaches,omitempty"`
+	Cold        []coldResult     `json:"cold,omitempty"`
+	ColdRestart []measurement    `json:"coldRestart,omitempty"`
+	DeadNode    []measurement    `json:"deadNode,omitempty"`
 	// Repeats are the second runs of parts whose times had to be confirmed.
 	Repeats []results `json:"repeats,omitempty"`
 
@@ -55,6 +57,8 @@ func (r *results) add(part results) {
 	r.Planned = append(r.Planned, part.Planned...)
 	r.Caches = append(r.Caches, part.Caches...)
 	r.Cold = append(r.Cold, part.Cold...)
+	r.ColdRestart = append(r.ColdRestart, part.ColdRestart...)
+	r.DeadNode = append(r.DeadNode, part.DeadNode...)
 	r.Issuing, r.Rest = cmp.Or(part.Issuing, r.Issuing), cmp.Or(part.Rest, r.Rest)
 }
 
@@ -89,6 +93,8 @@ func (r *results) printTables(line func(string, ...any)) {
 	r.printThroughput(line)
 	r.printPlanned(line)
 	r.printCold(line)
+	printFigures(line, "seconds without an acknowledged write", r.ColdRestart)
+	printFigures(line, "seconds from the first failure to the last", r.DeadNode)
 	r.printCaches(line)
 }
 
