@@ -28,11 +28,13 @@ type Occupancy struct {
 	Pods []corev1.Pod
 	// Partial means that Pods of other namespaces may run there too.
 	Partial bool
+	// arriving are the waiting Pods so far that would move into the leaving Pod's raised memory request.
+	arriving []corev1.Pod
 }
 
 // WouldTakeRoom reports whether a waiting Pod fits the node only without the leaving Pod, whose successor could not
 // preempt it. A Pod that fits already, or not even then, waits for something else.
-func (o Occupancy) WouldTakeRoom(waiting *corev1.Pod, leaving types.UID) bool {
+func (o *Occupancy) WouldTakeRoom(waiting *corev1.Pod, leaving types.UID) bool {
 	running := slices.DeleteFunc(slices.Clone(o.Pods), func(p corev1.Pod) bool { return member.IsFinished(&p) })
 	i := slices.IndexFunc(running, func(p corev1.Pod) bool { return p.UID == leaving })
 	if i < 0 {
@@ -46,7 +48,8 @@ func (o Occupancy) WouldTakeRoom(waiting *corev1.Pod, leaving types.UID) bool {
 	slots, limited := o.Node.Status.Allocatable[corev1.ResourcePods]
 	lacksSlot := limited && int64(len(running)) >= slots.Value()
 	lacksRoom := lacksSlot || !fits(requests, o.Node, running) || (o.Partial && waitsForRoom(waiting))
-	return lacksRoom && fits(requests, o.Node, slices.Delete(running, i, i+1))
+	old, others := &running[i], slices.Concat(running[:i], running[i+1:])
+	return lacksRoom && fits(requests, o.Node, others) && !o.fitsNextToSuccessor(waiting, old, others)
 }
 
 // waitsForRoom reports whether the scheduler has found a node too full for the Pod (kube-scheduler,
