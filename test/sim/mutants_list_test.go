@@ -22,7 +22,7 @@ type mutation struct{ file, old, mutated string }
 const planDir = "internal/operator/plan/"
 
 func mutants() []mutant {
-	return slices.Concat(staleVoterMutants(), cloudMutants(), poolMutants(), spreadMutants(), productionMutants(), roomMutants(), stuckMutants(), slowMutants(), drainMutants(), overlapMutants(), plainTextMutants(), statusMutants(), claimMutants(), worldMutants(), dnsMutants(), requestMutants(), restoreMutants(), disasterMutants(), takeoverMutants(), toolMutants(), sourceMutants(), ownDataMutants(), pastMutants(), deadEndMutants(), tenantMutants(), regressionMutants(), falseAlarmMutants(), []mutant{
+	return slices.Concat(staleVoterMutants(), cloudMutants(), memoryMutants(), poolMutants(), spreadMutants(), productionMutants(), roomMutants(), stuckMutants(), slowMutants(), drainMutants(), overlapMutants(), plainTextMutants(), statusMutants(), claimMutants(), worldMutants(), dnsMutants(), requestMutants(), restoreMutants(), disasterMutants(), takeoverMutants(), toolMutants(), sourceMutants(), ownDataMutants(), pastMutants(), deadEndMutants(), tenantMutants(), regressionMutants(), falseAlarmMutants(), []mutant{
 		{
 			name:   "skip the quorum check",
 			breaks: "no voter is stopped or removed that the majority needs",

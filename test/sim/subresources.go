@@ -36,16 +36,24 @@ func (r resizer) Patch(
 		return fmt.Errorf("encode the patch: %w", err)
 	}
 	if slices.Contains(opts, client.SubResourcePatchOption(client.DryRunAll)) {
-		return r.c.world.store.patch(obj, data, func(client.Object) error { return nil })
+		return r.c.world.store.patch(obj, data, r.admit)
 	}
 	return r.c.write("resize", obj, func() error { return r.c.world.store.patch(obj, data, r.resize) })
 }
 
-func (r resizer) resize(obj client.Object) error {
+func (r resizer) admit(obj client.Object) error {
 	pod, isPod := obj.(*corev1.Pod)
 	if !isPod {
 		return fmt.Errorf("resize of a %s", kindOf(obj))
 	}
+	return meets(r.c.world.obstacles.resizeAdmission, pod)
+}
+
+func (r resizer) resize(obj client.Object) error {
+	if err := r.admit(obj); err != nil {
+		return err
+	}
+	pod, _ := obj.(*corev1.Pod)
 	r.c.world.kube.checkResize(pod)
 	return r.c.world.store.resize(pod)
 }
