@@ -3,10 +3,14 @@
 package e2e
 
 import (
+	"context"
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -84,5 +88,65 @@ func TestResize_FractionalMemoryInPlace(t *testing.T) {
 		if got := c.pod(name).Status.ContainerStatuses[0].Resources.Limits.Memory(); got.Value() != want.Value() {
 			t.Errorf("%s may take %s of memory, want %s", name, got, &want)
 		}
+	}
+}
+
+func TestResize_MemoryRequestFollowsTheData(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3))
+	readySince := func(obj *v1alpha1.EtcdCluster) time.Time {
+		return meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionReady).LastTransitionTime.Time
+	}
+	since, before := readySince(c.ready()), c.incarnations()
+	c.awaitMemoryRequests("100Mi")
+	c.putMebibytes(0, 40)
+	c.awaitMemoryRequests("384Mi")
+	c.staysUntouched(5*time.Second, before, "")
+	if obj := c.get(); framework.Ready(obj) != "" || !readySince(obj).Equal(since) {
+		t.Errorf("the cluster has not stayed Ready since %s: %s", since, framework.ShortStatus(obj))
+	}
+
+	c.edit(template(func(t *v1alpha1.PodTemplate) {
+		t.Spec = &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
+			Requests: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("100Mi")},
+		}}
+	}))
+	c.awaitMemoryRequests("100Mi")
+	c.ready()
+	c.staysSo("the opt-out must last", 15*time.Second, c.otherMemoryRequest("100Mi"))
+	c.untouched(before, "")
+}
+
+// putMebibytes writes the keys from one size of the data to another.
+func (c *cluster) putMebibytes(from, to int) {
+	c.t.Helper()
+	const size = 128 << 10
+	etcd, err := c.members.Client(c.ctx, "demo-0")
+	c.must(err)
+	value := strings.Repeat("x", size)
+	for i := from * mebibyte / size; i < to*mebibyte/size; i++ {
+		c.eventually("writing a value", settle, func(ctx context.Context) string {
+			_, err := etcd.Put(ctx, fmt.Sprintf("/filler/%d", i), value)
+			return errorText(err)
+		})
+	}
+}
+
+func (c *cluster) awaitMemoryRequests(want string) {
+	c.t.Helper()
+	c.eventually("waiting until all members request "+want, settle, c.otherMemoryRequest(want))
+}
+
+// otherMemoryRequest names a member that asks for another request, or has been granted another.
+func (c *cluster) otherMemoryRequest(want string) func(context.Context) string {
+	return func(context.Context) string {
+		for name := range c.incarnations() {
+			p := c.pod(name)
+			asked, granted := p.Spec.Containers[0].Resources.Requests.Memory(), p.Status.ContainerStatuses[0].Resources.Requests.Memory()
+			if asked.String() != want || granted.String() != want {
+				return fmt.Sprintf("%s asks for %s, and has %s: %s", name, asked, granted, framework.ShortStatus(c.get()))
+			}
+		}
+		return ""
 	}
 }
