@@ -165,6 +165,13 @@ type ClientServiceSpec struct {
 	// +kubebuilder:validation:Enum=Cluster;Local
 	ExternalTrafficPolicy *corev1.ServiceExternalTrafficPolicy `json:"externalTrafficPolicy,omitempty"`
 
+	// trafficDistribution makes new connections prefer a member in the client's zone (PreferSameZone) or on its node
+	// (PreferSameNode). Kubernetes 1.31 to 1.33 accept only PreferClose, the former name of PreferSameZone. If Kubernetes
+	// refuses the value, the Service is applied without it. It does not apply to aliases or to the members' own Services.
+	// +optional
+	// +kubebuilder:validation:Enum=PreferSameZone;PreferSameNode;PreferClose
+	TrafficDistribution *string `json:"trafficDistribution,omitempty"`
+
 	// ipFamilyPolicy selects whether the Service has an address of one IP family or of both. Defaults to SingleStack.
 	// +optional
 	// +kubebuilder:validation:Enum=SingleStack;PreferDualStack;RequireDualStack

@@ -16,6 +16,7 @@ spec:
     size: 20Gi
     maxSize: 60Gi # volumes grow automatically up to this size
     storageClassName: fast # it must exist: kubectl get storageclass. Leave it out for the default class
+    # volumeAttributesClassName: iops-6000 # changes the disks' IOPS online, if the CSI driver can
     reclaimPolicy: Retain # the volumes outlive the EtcdCluster
   etcd:
     quotaBackendBytes: 8Gi
@@ -131,6 +132,7 @@ spec:
   #   ifEmpty: Start
   clientService:
     type: ClusterIP
+    trafficDistribution: PreferSameZone # clients prefer their own zone; PreferClose before Kubernetes 1.34
     aliases: # more Service names, such as the name of a previous etcd
       - old-etcd
     # podNames: [old-etcd-0.old-etcd] # the names of its Pods, after a takeover with spec.adopt

@@ -24,6 +24,7 @@ func TestReferences_InvalidNameIsRefused(t *testing.T) {
 		{"EtcdCluster", `{restore: {from: {archiveName: %q}}}`, "use from.archive"},
 		{"EtcdCluster", `{restore: {from: {archiveName: demo}, to: {backupName: %q}}}`, "the name of an EtcdBackup"},
 		{"EtcdCluster", `{storage: {storageClassName: %q}}`, "the name of a StorageClass"},
+		{"EtcdCluster", `{storage: {volumeAttributesClassName: %q}}`, "the name of a VolumeAttributesClass"},
 		{"EtcdCluster", `{tls: {mode: Secrets, secrets: {peer: a, server: %q, client: c}}}`, "the name of a Secret"},
 	} {
 		for name, want := range map[string]string{"demo-1": "", "Demo": tc.advice, "storage/demo": tc.advice, "demo ": tc.advice} {

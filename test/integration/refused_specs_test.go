@@ -15,7 +15,7 @@ const (
 	wantDuration   = "this flag takes a duration"
 	wantNumber     = "this flag takes a whole number"
 	wantVolume     = "a cluster with ephemeral storage cannot be hibernated"
-	wantOneMedium  = "storage is either a volume (size, maxSize, storageClassName, reclaimPolicy) or ephemeral, not both"
+	wantOneMedium  = "storage is either a volume (size, maxSize, storageClassName, volumeAttributesClassName, reclaimPolicy) or ephemeral, not both"
 	wantMaxSize    = "storage.maxSize must be at least storage.size (8Gi when not set)"
 	wantSchedule   = "schedule must be a five-field cron expression"
 	wantWindow     = "duration must be between 1m and 168h"
@@ -72,6 +72,7 @@ func refusedSpecs() []specCase {
 		{"defragmentation with minUnused 0",
 			`{maintenance: {defragmentation: {minUnused: 0}}}`, "minUnused must be a quantity above 0"},
 		{"a storage class and ephemeral storage", `{storage: {storageClassName: ssd, ephemeral: {}}}`, wantOneMedium},
+		{"a VolumeAttributesClass and ephemeral storage", `{storage: {volumeAttributesClassName: fast, ephemeral: {}}}`, wantOneMedium},
 		{"a reclaim policy and ephemeral storage", `{storage: {reclaimPolicy: Delete, ephemeral: {}}}`, wantOneMedium},
 		{"hibernation with ephemeral storage", `{hibernated: true, storage: {ephemeral: {}}}`, wantVolume},
 		{"a reclaim policy that does not exist",
@@ -131,6 +132,7 @@ func refusedSpecs() []specCase {
 		{"a Service type that does not exist", `{clientService: {type: Ingress}}`, `supported values: "ClusterIP"`},
 		{"a Service type that has no endpoints",
 			`{clientService: {type: ExternalName}}`, `supported values: "ClusterIP"`},
+		{"an unknown traffic distribution", `{clientService: {trafficDistribution: SameZone}}`, `"PreferSameZone"`},
 		{"a load balancer class without a load balancer", `{clientService: {loadBalancerClass: x}}`,
 			"loadBalancerClass is only for a Service of type LoadBalancer"},
 		{"a grace period too short to transfer leadership", `{podTemplate: {spec: {terminationGracePeriodSeconds: 5}}}`,

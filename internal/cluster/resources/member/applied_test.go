@@ -28,7 +28,8 @@ func TestApplied_EquivalentSpecs(t *testing.T) {
 		},
 		"fields that do not affect Pods": {spectest.Cluster(), spectest.Cluster(func(c *v1alpha1.EtcdCluster) {
 			c.Spec.Replicas, c.Spec.Paused, c.Spec.Storage.Size = new(int32(5)), new(true), spectest.Quantity("9Gi")
-			c.Spec.ClientService = &v1alpha1.ClientServiceSpec{LoadBalancerClass: new("x")}
+			c.Spec.ClientService = &v1alpha1.ClientServiceSpec{LoadBalancerClass: new("x"), TrafficDistribution: new("PreferClose")}
+			c.Spec.Storage.VolumeAttributesClassName = new("fast")
 		})},
 		"the version comes as a parameter": {spectest.Cluster(), spectest.Cluster(func(c *v1alpha1.EtcdCluster) {
 			c.Spec.Version = new("3.7.3")
