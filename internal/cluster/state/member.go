@@ -266,6 +266,8 @@ type Volume struct {
 	SizeInSpec int64
 	// Growth is the status of the volume's expansion.
 	Growth VolumeExpansion
+	// Attributes is the PVC's VolumeAttributesClass, and the status of its change.
+	Attributes VolumeAttributes
 	// Copies records the temporary files of defragmentations; see Member.DefragmentationLeftovers.
 	Copies DefragmentationLeftovers
 	// SlowRestart records the restarts for being slow or hung, and DefragmentationRestart the defragmentations.

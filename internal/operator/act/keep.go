@@ -105,7 +105,7 @@ func applyEachService(ctx context.Context, w *writer, desired []*corev1.Service)
 	var refused, waiting error
 	for _, d := range desired {
 		began := w.expect.now()
-		err := w.apply(ctx, d)
+		err := applyService(ctx, w, d)
 		if _, going := errors.AsType[*RefusedError](err); going {
 			waiting = err
 			continue

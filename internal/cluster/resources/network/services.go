@@ -63,6 +63,18 @@ func ClientService(c *v1alpha1.EtcdCluster) *corev1.Service {
 	return svc
 }
 
+// DistributeTraffic returns a copy of the client Service with the spec's trafficDistribution. It returns nil if the
+// spec has none, and for any other Service. ClientService leaves the field out, because Kubernetes may refuse it.
+func DistributeTraffic(svc *corev1.Service, c *v1alpha1.EtcdCluster) *corev1.Service {
+	spec := c.Spec.ClientService
+	if spec == nil || spec.TrafficDistribution == nil || svc.Name != metadata.ClientServiceName(c.Name) {
+		return nil
+	}
+	svc = svc.DeepCopy()
+	svc.Spec.TrafficDistribution = new(*spec.TrafficDistribution)
+	return svc
+}
+
 // MemberService routes to one member while it is ready. Its name survives a replacement of the member, so it can be
 // used in static lists, such as kube-apiserver's --etcd-servers.
 func MemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
