@@ -60,6 +60,10 @@ func (t *translation) aliases() {
 			continue
 		}
 		names = append(names, svc.Name)
+		if svc.Spec.TrafficDistribution != nil {
+			t.skip("The trafficDistribution of Service %s: an alias has none. Set clientService.trafficDistribution, and "+
+				"move the clients to Service %s.", svc.Name, metadata.ClientServiceName(t.cluster.Name))
+		}
 		switch port := t.exposed(&svc); {
 		case headless(&svc) && t.ClientPort().Number != metadata.ClientPort:
 			t.warn("Clients of the headless Service %s must change to port %d.", svc.Name, metadata.ClientPort)
