@@ -179,6 +179,9 @@ func checkImmutable(obj, old client.Object) error {
 		now, _ := obj.(*corev1.PersistentVolumeClaim)
 		spec := *now.Spec.DeepCopy()
 		spec.Resources = o.Spec.Resources
+		if o.Status.Phase == corev1.ClaimBound {
+			spec.VolumeAttributesClassName = o.Spec.VolumeAttributesClassName
+		}
 		valid = equal(spec, o.Spec)
 	}
 	if !valid {

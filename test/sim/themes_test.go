@@ -65,7 +65,8 @@ func themes() []theme {
 
 // allActions is the table of all actions.
 func allActions(w *world) []action {
-	list := slices.Concat(setupActions(w), drainScenarios(w), staleVoterScenarios(w), pastScenarios(w), ownDataScenarios(w), memoryScenarios(w))
+	list := slices.Concat(setupActions(w), drainScenarios(w), staleVoterScenarios(w), pastScenarios(w), ownDataScenarios(w),
+		memoryScenarios(w), volumeAttributesScenarios(w))
 	for _, t := range themes() {
 		list = append(list, t.actions(w)...)
 	}
