@@ -53,7 +53,7 @@ func (w *world) modifyDisks() {
 		if !equal(*before, pvc.Status) {
 			w.store.put(pvc)
 		}
-		return false
+		return true // the model of expansions would remove the condition
 	}
 }
 

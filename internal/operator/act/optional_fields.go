@@ -46,7 +46,8 @@ func applyService(ctx context.Context, w *writer, svc *corev1.Service) error {
 		return nil
 	}
 	// An outage must neither take an accepted value off the Service, nor make a mere retry count as a failure.
-	if dryrun.Classify(err) != dryrun.Refused && !refusedBefore {
+	_, outdated := RetryDelayIfTransient(err)
+	if outdated || (dryrun.Classify(err) != dryrun.Refused && !refusedBefore) {
 		return err
 	}
 	if err := w.apply(ctx, svc); err != nil {
