@@ -111,6 +111,7 @@ func NewReconciler(env Environment, opts Options) *Reconciler {
 		Live:   env.Live, Etcd: env.Etcd, PromoteAs: env.PromoteAs, Sources: env.Sources,
 		NewToken: env.NewToken, Operations: operations, Prefetcher: &act.Prefetcher{Go: env.Go},
 		Observer: r.Observer, Expect: r.Expect, Reverted: r.reportRevertedChange,
+		Defragmented: r.reportDefragmented,
 	}
 	return r
 }

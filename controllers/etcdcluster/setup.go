@@ -118,7 +118,7 @@ func specOrActionAnnotationChanged() predicate.Predicate {
 		before, after := e.ObjectOld.GetAnnotations(), e.ObjectNew.GetAnnotations()
 		for _, name := range []string{
 			v1alpha1.AnnotationClientsLoaded, v1alpha1.AnnotationReplaceMember, v1alpha1.AnnotationPreferredLeader,
-			v1alpha1.AnnotationRenewCertificates,
+			v1alpha1.AnnotationRenewCertificates, v1alpha1.AnnotationDefragment,
 		} {
 			if before[name] != after[name] {
 				return true

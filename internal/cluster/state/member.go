@@ -270,6 +270,8 @@ type Volume struct {
 	Attributes VolumeAttributes
 	// Copies records the temporary files of defragmentations; see Member.DefragmentationLeftovers.
 	Copies DefragmentationLeftovers
+	// Created is when Kubernetes accepted the PVC.
+	Created time.Time
 	// SlowRestart records the restarts for being slow or hung, and DefragmentationRestart the defragmentations.
 	// DefragmentationRestart.Target is set from the restart until the member may have clients again.
 	SlowRestart            Backoff
