@@ -22,7 +22,9 @@ func TestSpace_Defragmentation_OnRequest(t *testing.T) {
 	}
 	large := func() *statetest.Builder { return draining(small().Database("1Gi", "1000Mi", 0, 1, 2)).PDB(3) }
 	doneAgo := func(ago time.Duration) func(*state.Member) {
-		return func(m *state.Member) { m.Volume.DefragmentationRestart = state.Backoff{At: statetest.Now.Add(-ago), Count: 4} }
+		return func(m *state.Member) {
+			m.Volume.DefragmentationRestart = state.Backoff{At: statetest.Now.Add(-ago), Count: 4}
+		}
 	}
 	never := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Maintenance = &v1alpha1.MaintenanceSpec{Defragmentation: &v1alpha1.Defragmentation{Mode: new(v1alpha1.DefragmentationDisabled)}}
