@@ -72,7 +72,7 @@ func asKubernetes131(svc *corev1.Service) error {
 
 func TestTrafficDistribution_ReachesOnlyTheClientService(t *testing.T) {
 	w := atRestWith(t, 3, inClientService(func(s *v1alpha1.ClientServiceSpec) { s.Aliases = []string{"etcd"} }))
-	w.staysUndisturbed()
+	w.forbidDisturbance()
 	w.edit(distributed(sameZone))
 	w.writesNothing()
 	w.checkDistribution(sameZone)
@@ -92,7 +92,7 @@ func TestTrafficDistribution_RefusedValueIsRetriedWithBackoff(t *testing.T) {
 	attempts := w.answerSameZone(asKubernetes131)
 	w.apply(3, distributed(sameZone))
 	w.rest()
-	w.staysUndisturbed()
+	w.forbidDisturbance()
 	w.writesNothing()
 	w.wait(2 * time.Hour)
 	w.checkDistribution("")
@@ -115,7 +115,7 @@ func TestTrafficDistribution_RefusedValueIsRetriedWithBackoff(t *testing.T) {
 
 func TestTrafficDistribution_DroppedValueIsReported(t *testing.T) {
 	w := atRestWith(t, 1)
-	w.staysUndisturbed()
+	w.forbidDisturbance()
 	attempts := w.answerSameZone(func(svc *corev1.Service) error {
 		svc.Spec.TrafficDistribution = nil
 		return nil

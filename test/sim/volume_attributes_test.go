@@ -99,8 +99,8 @@ func correctAttributesClass(_ *draws, w *world) {
 	w.mustReach("the PVCs request the right class", func() bool { return w.allRequest(fastDisks) })
 }
 
-// staysUndisturbed fails the test if, from now on, the cluster is not Ready, a Pod is created, or the latch changes.
-func (w *advised) staysUndisturbed() {
+// forbidDisturbance fails the test if, from now on, the cluster is not Ready, a Pod is created, or the latch changes.
+func (w *advised) forbidDisturbance() {
 	identities := func() (list []string) {
 		for _, pod := range view[*corev1.Pod](w.store) {
 			list = append(list, string(pod.UID)+" "+pod.ResourceVersion)
@@ -160,7 +160,7 @@ func (w *advised) countClassChanges(answer func(*corev1.PersistentVolumeClaim) e
 func TestVolumeAttributes_ChangeOnline(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.modifyDisks()
-	w.staysUndisturbed()
+	w.forbidDisturbance()
 	changes := w.countClassChanges(nil)
 	w.edit(withAttributes(fastDisks))
 	w.writesNothing()
@@ -220,7 +220,7 @@ func TestVolumeAttributes_UnfinishedChangeIsOnlyReported(t *testing.T) {
 		t.Run(class, func(t *testing.T) {
 			w := atRestWith(t, 3)
 			w.modifyDisks()
-			w.staysUndisturbed()
+			w.forbidDisturbance()
 			changes := w.countClassChanges(nil)
 			w.edit(withAttributes(class))
 			w.writesNothing()
@@ -235,7 +235,7 @@ func TestVolumeAttributes_UnfinishedChangeIsOnlyReported(t *testing.T) {
 func TestVolumeAttributes_OutageOfAdmissionIsRetriedSoon(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.modifyDisks()
-	w.staysUndisturbed()
+	w.forbidDisturbance()
 	w.countClassChanges(func(*corev1.PersistentVolumeClaim) error {
 		return apierrors.NewInternalError(errors.New(`failed calling webhook "pvc.example": connection refused`))
 	})
@@ -289,7 +289,7 @@ func TestAdvice_VolumeAttributesNotAccepted(t *testing.T) {
 	// In three hours, the attempts come after 0, 5, 15, 35, 75 and 135 minutes.
 	follow := func(w *advised, proof *advice.Proof, answer func(*corev1.PersistentVolumeClaim) error) {
 		w.modifyDisks()
-		w.staysUndisturbed()
+		w.forbidDisturbance()
 		attempts := w.countClassChanges(answer)
 		w.edit(withAttributes(fastDisks))
 		w.follow(proof, func(string) {
