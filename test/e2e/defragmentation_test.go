@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,10 +15,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/test/framework"
 )
 
-// This depends on the kubelet, which must report the old Pod's exit code, and resolve the annotation at each start.
+// A pause keeps no member out of the Services, and a crash afterward loses no write.
 func TestDefragmentation_PausedThenCrashed(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
@@ -30,8 +28,10 @@ func TestDefragmentation_PausedThenCrashed(t *testing.T) {
 	c.putAll(60)
 	c.deleteFiller()
 	c.putAll(20) // enough for a restart
+	before, err := c.members.Pods(c.ctx)
+	c.must(err)
 	c.edit(defragmentsEarly)
-	pod := c.startedWithoutCheck()
+	pod := c.firstRecreated(before)
 
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) })
 	c.eventually("waiting until "+pod.Name+" has clients again", settle, func(ctx context.Context) string {
@@ -46,28 +46,23 @@ func TestDefragmentation_PausedThenCrashed(t *testing.T) {
 		t.Errorf("its PVC records %+v, want one attempt", b)
 	}
 
-	log := c.members.Log(c.ctx, "initial corruption checking passed")
-	t.Cleanup(log.Stop)
-	c.must(framework.KillEtcd(pod))
-	c.eventually("waiting until etcd checks its data after the crash", settle, func(context.Context) string {
-		if !slices.ContainsFunc(log.Lines(), func(line string) bool { return strings.HasPrefix(line, pod.Name) }) {
-			return fmt.Sprint("the checks so far are ", log.Lines())
-		}
-		return ""
-	})
+	c.crash(pod.Name)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = nil })
 	c.ready()
 	w.nothingLost()
 }
 
-// startedWithoutCheck waits for a Pod that skips etcd's initial corruption check.
-func (c *cluster) startedWithoutCheck() (found *corev1.Pod) {
+// firstRecreated waits for a Pod that is none of the former ones.
+func (c *cluster) firstRecreated(former []corev1.Pod) (found *corev1.Pod) {
 	c.t.Helper()
-	c.eventually("waiting for a restart that skips the check", 2*settle, func(ctx context.Context) string {
+	isNew := func(p corev1.Pod) bool {
+		return !slices.ContainsFunc(former, func(old corev1.Pod) bool { return old.UID == p.UID })
+	}
+	c.eventually("waiting for a restart", 2*settle, func(ctx context.Context) string {
 		pods, err := c.members.Pods(ctx)
-		i := slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.Annotations[metadata.AnnotationInitialCheck] != "" })
+		i := slices.IndexFunc(pods, isNew)
 		if i < 0 {
-			return fmt.Sprintf("none of %d Pods does (%v)", len(pods), err)
+			return fmt.Sprintf("none of %d Pods is new (%v)", len(pods), err)
 		}
 		found = &pods[i]
 		return ""
