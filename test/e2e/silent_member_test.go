@@ -53,9 +53,10 @@ func TestSilentMember_DeadNodeGetsNoClientsAndBlocksEvictions(t *testing.T) {
 	})
 
 	c.must(failure.AwaitNotReady(c.ctx))
-	c.eventually("waiting until readiness alone keeps clients away", time.Minute, func(context.Context) string {
-		if got := c.pdb().Spec.MinAvailable.IntValue(); got != 2 {
-			return fmt.Sprintf("minAvailable is %d, want 2", got)
+	c.eventually("waiting until readiness alone keeps clients away", time.Minute, func(ctx context.Context) string {
+		var pdb policyv1.PodDisruptionBudget
+		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(c.pdb()), &pdb); err != nil || pdb.Spec.MinAvailable.IntValue() != 2 {
+			return fmt.Sprintf("minAvailable is %v, want 2 (%v)", pdb.Spec.MinAvailable, err)
 		}
 		return c.victimIs(metadata.RoleVoter, false)
 	})

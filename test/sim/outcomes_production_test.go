@@ -35,7 +35,7 @@ func quickConsolidations() []situation {
 	quick := only(consolidating)
 	return []situation{
 		{"created on one node", zonal("a"), 3, defaultPlacement, nil, quick},
-		{"created on one node; five", zonal("a"), 5, defaultPlacement, nil, quick},
+		{"created on one node; five", zonal("a"), 5, defaultPlacement, timeline{30: func(*nodePool) {}}, quick}, // the third move backs off,
 		{"created on one node; local disks", localIn("a"), 3, defaultPlacement, nil, quick},
 		{"created on one node; ephemeral", zonal("a"), 3, inMemory, nil, quick},
 		{"a node is drained for good", zonal("aaa"), 3, defaultPlacement, timeline{0: nodeIsDrained}, quick},
