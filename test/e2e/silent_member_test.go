@@ -131,7 +131,9 @@ func (c *silentMemberTest) probeClientService() *framework.Probe {
 	c.eventually("waiting until the member gets clients", settle, c.victimGetsClients)
 	network, err := c.NodeNetwork(c.ctx, c.survivor.Spec.NodeName)
 	c.must(err)
-	address := net.JoinHostPort(c.service("demo-client").Spec.ClusterIP, strconv.Itoa(metadata.ClientPort))
+	service := c.service("demo-client")
+	c.must(c.Client.Get(c.ctx, client.ObjectKeyFromObject(service), service))
+	address := net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(metadata.ClientPort))
 	probe := network.ProbeConnections(c.ctx, address)
 	c.t.Cleanup(func() { probe.Stop() })
 	return probe
