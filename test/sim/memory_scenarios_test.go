@@ -18,6 +18,7 @@ func memoryScenarios(w *world) []action {
 		{"someone else asks for memory that the kubelet cannot give", 0, always, atRest(w, func(_ *draws, w *world) {
 			declineResizes(corev1.PodReasonInfeasible)(w)
 			changeEachPod(func(p *corev1.Pod) { maps.Copy(resourcesOf(p).Requests, memory("300Mi")) })(w)
+			w.tick() // until the kubelet has answered, this resize counts as pending
 			w.staysUndisturbed(2 * time.Minute)
 		})},
 	}
