@@ -4,12 +4,12 @@ package e2e
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"net/http"
-	"strings"
 	"testing"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -42,28 +42,21 @@ func (c *cluster) membersReached(ctx context.Context, node, service string) (map
 	if err != nil {
 		return nil, err
 	}
-	web := http.Client{Transport: &http.Transport{DialContext: network.DialContext, DisableKeepAlives: true}}
-	url, reached := fmt.Sprintf("http://%s.%s.svc:2379/v3/maintenance/status", service, c.namespace), map[uint64]int{}
+	reached := map[uint64]int{}
 	for range 30 {
-		request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader("{}"))
+		etcd, err := clientv3.New(clientv3.Config{
+			Endpoints: []string{service + "." + c.namespace + ".svc:2379"}, Logger: zap.NewNop(),
+			DialOptions: []grpc.DialOption{grpc.WithContextDialer(network.Dial)},
+		})
 		if err != nil {
 			return nil, err
 		}
-		response, err := web.Do(request)
+		answer, err := etcd.Get(ctx, "any", clientv3.WithSerializable())
+		_ = etcd.Close()
 		if err != nil {
 			return nil, err
 		}
-		var status struct {
-			Header struct {
-				MemberID uint64 `json:"member_id,string"`
-			}
-		}
-		err = json.NewDecoder(response.Body).Decode(&status)
-		_ = response.Body.Close()
-		if err != nil {
-			return nil, err
-		}
-		reached[status.Header.MemberID]++
+		reached[answer.Header.MemberId]++
 	}
 	return reached, nil
 }
@@ -90,8 +83,7 @@ func TestTrafficDistribution_KeepsClientsInTheirZone(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	sameZone := corev1.ServiceTrafficDistributionPreferSameZone
-	c := w.create("demo", spec(3, trafficDistribution(&sameZone), func(s *v1alpha1.EtcdClusterSpec) {
-		s.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}
+	c := w.create("demo", spec(3, trafficDistribution(&sameZone), withTLS(mode(v1alpha1.TLSDisabled)), func(s *v1alpha1.EtcdClusterSpec) {
 		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{
 			TopologySpreadConstraints: []corev1.TopologySpreadConstraint{
 				{TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule},
