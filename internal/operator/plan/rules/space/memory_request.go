@@ -87,8 +87,8 @@ func CheckMemoryRequest(c *state.Cluster, report planner.Reporter) {
 		if limit := m.Pod.Memory.Limit; limit > 0 && limit < wanted {
 			action = reasons.SetMemoryRequestAndLimit
 		}
-		report(reasons.Note(v1alpha1.ReasonAsSpecified, m.Name+" risks eviction, and cannot request more memory because "+why).
-			Suggest(action.With(state.FormatBytes(wanted))))
+		message := m.Name + " risks eviction, and cannot request more memory because " + why
+		report(reasons.Note(v1alpha1.ReasonAsSpecified, message).Suggest(action.With(state.FormatBytes(wanted))))
 		return
 	}
 }
