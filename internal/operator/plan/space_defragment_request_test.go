@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestSpace_Defragmentation_OnRequest(t *testing.T) {
@@ -59,6 +60,22 @@ func TestSpace_Defragmentation_OnRequest(t *testing.T) {
 		says := func(p reasons.Problem) bool { return strings.Contains(p.Text(), row.says) }
 		if step != row.step || (row.says != "" && !slices.ContainsFunc(d.Problems, says)) {
 			t.Errorf("%s: the step is %q, with %v; want %q, with %q", name, step, d.Problems, row.step, row.says)
+		}
+	}
+}
+
+func TestSpace_Defragmentation_MissedRequestIsTriedAgain(t *testing.T) {
+	request := statetest.Now.Add(-10 * time.Minute)
+	for attempts, owes := range map[int]bool{1: true, 2: true, 3: false} {
+		c := withoutClients(3*time.Minute).Member(1, func(m *state.Member) { m.Volume.DefragmentationRestart.Count = attempts }).
+			With(annotated(v1alpha1.AnnotationDefragment, request.Format(time.RFC3339))).Build()
+		for _, s := range plan.Next(c).Ensures {
+			if readmit, is := s.(steps.Readmit); is {
+				c.Members[1].Volume.DefragmentationRestart = readmit.Backoff
+			}
+		}
+		if m := c.Members[1]; m.AwaitsDefragmentation() || c.IsDefragmentationRequested(m) != owes {
+			t.Errorf("after %d restarts in vain, the record is %+v, and the member should owe it: %t", attempts, m.Defragmentations(), owes)
 		}
 	}
 }
