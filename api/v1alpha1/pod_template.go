@@ -32,8 +32,8 @@ type PodMetadata struct {
 
 // PodSpec holds the supported fields of the member Pods. Each has the same meaning as in a Pod.
 type PodSpec struct {
-	// resources sets the requests and limits of the etcd container. Unless you set them, it requests 100m CPU and 100Mi
-	// of memory and has no limits.
+	// resources sets the requests and limits of the etcd container. Unless you set them, it requests 100m CPU and has
+	// no limits. Its memory request starts at 100Mi, and the operator raises it with the data.
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
