@@ -26,8 +26,11 @@ func TestInitialCheck_NoStartHashesALargeDatabase(t *testing.T) {
 			t.Parallel()
 			world := newWorld(t)
 			world.localOnly()
-			c := world.create("demo", spec(3, version(release)))
+			c := world.create("demo", spec(3, version(release), smallLog))
 			c.ready()
+			for range 2 { // the check of etcd 3.5 knows no peers before the first raft snapshot, here after 100 entries
+				c.fill()
+			}
 			kept := c.fill()
 			if hashes := c.hashesOfPeers("demo-1", c.crash); hashes != 2 {
 				t.Fatalf("the peers of a small database hash it %d times for a crash, want once each", hashes)
