@@ -56,6 +56,7 @@ func TestYear_HealthyClusterRaisesNoAlert(t *testing.T) {
 }
 
 func TestYear_OverwritesRaiseNoAlert(t *testing.T) {
+	const overwrittenPerHour = 35 * mib // 10 kB/s
 	c := newChurn(t, 3)
 	c.scrapeMembers()
 	c.round(0, time.Minute)
