@@ -115,7 +115,7 @@ func TestWatches_WaitFor(t *testing.T) {
 		w.endsWatchesWithin(2 * time.Minute)
 	})
 	t.Run("healthy members", func(t *testing.T) {
-		w := watching(t, 3, manualRepair)
+		w := watching(t, 3, repairAfter(60, defaultPlacement))
 		w.withdraws("web")
 		node, others := w.pod("demo-2").Spec.NodeName, [2]*corev1.Pod{w.pod("demo-0"), w.pod("demo-1")}
 		w.partition(node, true)
