@@ -62,6 +62,10 @@ nameReference:
     group: storage.k8s.io
     fieldSpecs:
       - {kind: EtcdCluster, path: spec/storage/storageClassName}
+  - kind: VolumeAttributesClass
+    group: storage.k8s.io
+    fieldSpecs:
+      - {kind: EtcdCluster, path: spec/storage/volumeAttributesClassName}
   - kind: PriorityClass
     group: scheduling.k8s.io
     fieldSpecs:

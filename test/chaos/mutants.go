@@ -22,8 +22,8 @@ type mutant struct {
 func mutants() []mutant {
 	return []mutant{
 		{"no-fsync", scenario.PowerLoss(), judge.Lost, []mutation{{
-			"internal/cluster/resources/member/flags.go", `{always("log-outputs"),`,
-			`{always("unsafe-no-fsync"), fixed("true")}, {always("log-outputs"),`,
+			"internal/cluster/resources/member/flags.go", `{always(flagLogOutputs),`,
+			`{always("unsafe-no-fsync"), fixed("true")}, {always(flagLogOutputs),`,
 		}}},
 		{"no-quorum-check", scenario.RiskyRestart(), judge.Quorum, []mutation{
 			{"internal/cluster/quorum/quorum.go", "v.Voters > 0 && v.Healthy >= v.Required", "v.Voters > 0"},

@@ -28,23 +28,25 @@ func (p *nodePool) expectRouting(t *testing.T, when string, minAvailable int, se
 
 func TestSilent_DeadNode(t *testing.T) {
 	for _, dead := range []string{"demo-0", "demo-1", "demo-2"} { // one of them leads
-		p := newNodePool(t, localIn("aaa"))
-		p.apply(3)
-		p.rest()
-		all := []string{"demo-0", "demo-1", "demo-2"}
-		node := p.pod(dead).Spec.NodeName
-		p.kube.powerOff(node)
-		p.steps(6)
-		p.expectRouting(t, "after 6 s", 3, slices.DeleteFunc(slices.Clone(all), func(name string) bool { return name == dead })...)
-		status := describeStatus(p.cluster())
-		if !strings.Contains(status, "gets no new clients") || !strings.Contains(status, "PodDisruptionBudget allows no eviction") {
-			t.Errorf("the status does not say what the operator has done:\n%s", status)
-		}
-		p.steps(50)
-		p.expectRouting(t, "once the Pod is unready", 2, all...)
-		p.kube.powerOn(node)
-		p.rest()
-		p.expectRouting(t, "after the node's return", 2, all...)
+		t.Run(dead, func(t *testing.T) {
+			p := newNodePool(t, localIn("aaa"))
+			p.apply(3)
+			p.rest()
+			all := []string{"demo-0", "demo-1", "demo-2"}
+			node := p.pod(dead).Spec.NodeName
+			p.kube.powerOff(node)
+			p.steps(6)
+			p.expectRouting(t, "after 6 s", 3, slices.DeleteFunc(slices.Clone(all), func(name string) bool { return name == dead })...)
+			status := describeStatus(p.cluster())
+			if !strings.Contains(status, "gets no new clients") || !strings.Contains(status, "PodDisruptionBudget allows no eviction") {
+				t.Errorf("the status does not say what the operator has done:\n%s", status)
+			}
+			p.steps(50)
+			p.expectRouting(t, "once the Pod is unready", 2, all...)
+			p.kube.powerOn(node)
+			p.rest()
+			p.expectRouting(t, "after the node's return", 2, all...)
+		})
 	}
 }
 
