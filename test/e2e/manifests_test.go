@@ -69,6 +69,25 @@ func TestManifests_InheritedLabelOnEveryObject(t *testing.T) {
 	c.remade(before, false, false)
 }
 
+func TestManifests_OnlyTheClientSecretIsOfferedToCopiers(t *testing.T) {
+	t.Parallel()
+	const copies = "reflector.v1.k8s.emberstack.com/reflection-allowed"
+	c := newWorld(t).create("demo", spec(1, authentication(v1alpha1.AuthenticationEnabled), func(s *v1alpha1.EtcdClusterSpec) {
+		s.InheritedMetadata = &v1alpha1.InheritedMetadata{Annotations: map[string]string{copies: "true", "team": "shop"}}
+	}))
+	c.ready()
+	var secrets corev1.SecretList
+	c.must(c.Client.List(c.ctx, &secrets, client.InNamespace(c.namespace)))
+	for _, s := range secrets.Items {
+		if _, copied := s.Annotations[copies]; copied != (s.Name == "demo-client-tls") || s.Annotations["team"] == "" {
+			t.Errorf("Secret %s has the annotations %v", s.Name, s.Annotations)
+		}
+	}
+	if len(secrets.Items) < 3 {
+		t.Errorf("there are only %d Secrets", len(secrets.Items))
+	}
+}
+
 // lacks names an object of the cluster whose label has another value.
 func (c *cluster) lacks(ctx context.Context, label, value string) string {
 	for _, list := range []client.ObjectList{
