@@ -55,6 +55,16 @@ func TestOperator_MovesToAnotherNamespace(t *testing.T) {
 	image := w.operatorPodIn(platform.namespace).Spec.Containers[0].Image
 	w.pluginPrints([]string{w.plugin(), "--kubeconfig", w.Kubeconfig(), "archive", "list", "-f", manifest}, "Using the image "+image, "The latest state is")
 	w.pluginPrints([]string{w.plugin(), "--kubeconfig", w.Kubeconfig(), "check"}, "the operator is running in namespace "+platform.namespace)
+
+	w.kubectl("delete", "clusterrolebinding", platform.namespace) // now it is any team's lookalike
+	w.eventually("waiting until the plugin refuses the image", settle, func(ctx context.Context) string {
+		_, err := w.Run(ctx, w.plugin(), "--kubeconfig", w.Kubeconfig(), "archive", "list", "-f", manifest)
+		if err == nil || !strings.Contains(err.Error(), "may not read the Secrets of namespace "+w.namespace) {
+			return fmt.Sprint("the error is ", err)
+		}
+		t.Log(err)
+		return ""
+	})
 }
 
 // copyOperator returns the shared operator's objects for this namespace.
