@@ -35,6 +35,9 @@ type observation struct {
 	secret *corev1.Secret
 	record jobs.RootUser
 
+	// caSecret is the Secret of the client CA, or nil.
+	caSecret *corev1.Secret
+
 	// resumedWithoutRecord means that the client CA is older than the EtcdCluster, and NAME-root-user is missing. Only
 	// etcd then shows whether that CA may have signed for tenants.
 	resumedWithoutRecord bool
@@ -102,16 +105,18 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 	if err != nil {
 		return o, err
 	}
+	o.caSecret = ca
 	issues := canIssueCertificates(o.cluster)
 	o.resumedWithoutRecord = issues && o.secret == nil && ca != nil &&
 		ca.CreationTimestamp.Before(&o.cluster.CreationTimestamp)
-	hasHadUsers := issues && (o.secret != nil || len(o.users) > 0)
+	hasHadUsers := issues && (o.secret != nil || len(o.users) > 0 || len(markedTenantCAs(ca)) > 0)
 	if !o.readsEtcdUsers() && !hasHadUsers {
 		return o, nil
 	}
 	if ca != nil {
 		o.clientCA, _ = certs.ParseCA(ca) // the cluster's status says what is damaged
 	}
+	o.rebuildRecordFromMark()
 	return o, o.readPods(ctx, reader)
 }
 

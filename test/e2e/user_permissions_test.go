@@ -151,6 +151,9 @@ func TestAuth_DisabledOnlyWhenNoTenantHasAccess(t *testing.T) {
 	app, writing, old := w.application("app", c).copied(c), c.write(), c.credentials()
 	c.etcdctl("demo-0", "--user=root:"+string(c.secret("demo-root-user").Data["password"]), "auth", "disable")
 	app.losesAccess("/other/")
+	if marks := c.secret("demo-client-ca").Annotations; marks["quorate.dev/tenant-cas"] == "" {
+		t.Errorf("the CA has signed for a tenant, but its Secret has only the annotations %v", marks)
+	}
 
 	c.edit(authentication(v1alpha1.AuthenticationDisabled))
 	c.reports("would otherwise get full access: " + w.namespace + ".app")

@@ -151,6 +151,15 @@ func TestDefaultAuthentication_StaysOn(t *testing.T) {
 }
 
 func TestDefaultAuthentication_RestoreNextToFormerTenantsCA(t *testing.T) {
+	restoreNextToFormerTenantsCA(t)
+}
+
+func TestDefaultAuthentication_RestoreWithoutRootUserSecret(t *testing.T) {
+	restoreNextToFormerTenantsCA(t, clusterName+"-root-user")
+}
+
+func restoreNextToFormerTenantsCA(t *testing.T, lostSecrets ...string) {
+	t.Helper()
 	w := watching(t, 1)
 	w.deleteUser("web")
 	w.deleteUser("shop")
@@ -160,6 +169,9 @@ func TestDefaultAuthentication_RestoreNextToFormerTenantsCA(t *testing.T) {
 	w.discard()
 	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
 		deleteNamed(w.world, "PersistentVolumeClaim", pvc.Name)
+	}
+	for _, name := range lostSecrets {
+		deleteNamed(w.world, "Secret", name)
 	}
 	w.now = w.now.Add(time.Minute)
 	w.apply(1, managedTLS, release("3.7.3"))
