@@ -75,9 +75,10 @@ func (c *cluster) others(than string) []string {
 // the second one is lost.
 func (c *cluster) unseen(do func()) {
 	c.t.Helper()
+	before := c.get().Spec.Paused
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) })
 	c.condition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
-	defer c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = nil })
+	defer c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = before })
 	do()
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/docs"
@@ -58,14 +59,59 @@ func TestTools_Fork_AbandonedLineageIsChosen(t *testing.T) {
 	c.hasKeys("demo2-0", 0, 5)
 }
 
+func TestTools_RestoredPodsGetNoClientsBehindArchive(t *testing.T) {
+	t.Parallel()
+	c, early := withArchive(t, 3)
+	c.restoreOlderCopy(5)
+	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonVolumeRebound)
+	c.eventually("waiting until the restored Pods are ready", settle, c.notReady)
+	c.eventually("waiting until the Services lead nowhere", settle, func(context.Context) string {
+		return c.kubectl("get", "endpointslices", "-l", "kubernetes.io/service-name in (demo-client,demo-0,demo-1,demo-2)",
+			"-o=jsonpath={.items[*].endpoints[*].targetRef.name}")
+	})
+	t.Log(c.pluginSays(c.plugin(), []string{"status", "demo"}, "recover demo"))
+	c.consent(c.get().Status.QuorumLoss.ID)
+	loss := c.await("waiting for the archive as the source", func(obj *v1alpha1.EtcdCluster) string {
+		if loss := obj.Status.QuorumLoss; loss == nil || ptr.Deref(loss.Source, "") != "archive/demo" {
+			return framework.ShortStatus(obj)
+		}
+		return ""
+	}).Status.QuorumLoss
+	c.runBlock(manual.Block{Page: "the test", Text: "echo " + loss.ID + " | kubectl quorate recover demo"})
+	c.ready()
+	c.holds(early)
+	c.hasKeys("demo-0", 5, 0)
+}
+
 // withFork is a cluster whose Pods and volumes came back from a copy, with this many keys that only the archive has,
-// and this many that were written to the restored members. The data is from before the copy.
+// and this many that were written to the restored members. The data is from before the copy. A pause stands for the
+// time until an operator sees the restored Pods, and takes them out of the Services.
 func withFork(t *testing.T, archived, forked int) (*cluster, data) {
 	t.Helper()
 	c, early := withArchive(t, 3)
-	original, copies := c.lineage("demo"), map[string]string{}
+	original := c.lineage("demo")
+	c.unseen(func() {
+		c.restoreOlderCopy(archived)
+		c.eventually("waiting until the restored Pods are ready", settle, c.notReady)
+		c.eventually("waiting until the archiver notices the rollback", settle, func(context.Context) string {
+			if now := c.lineage("demo"); now == original || now == "" {
+				return "its lineage is " + now
+			}
+			return ""
+		})
+		c.putKeys(forkedKeys, forked)
+	})
+	c.reports("restored to different PersistentVolumes")
+	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonVolumeRebound)
+	return c, early
+}
+
+// restoreOlderCopy copies the volumes, writes this many keys, and brings the Pods back on the copies.
+func (c *cluster) restoreOlderCopy(archived int) {
+	c.t.Helper()
+	copies := map[string]string{}
 	for _, name := range c.others("") { // the cluster is idle, so its files are consistent
-		copies[filepath.Join(c.pathOf(c.pod(name)), "data")] = filepath.Join(t.TempDir(), "data")
+		copies[filepath.Join(c.pathOf(c.pod(name)), "data")] = filepath.Join(c.t.TempDir(), "data")
 	}
 	copyFiles := func(from, to string) {
 		c.must(os.RemoveAll(to))
@@ -81,16 +127,6 @@ func withFork(t *testing.T, archived, forked int) (*cluster, data) {
 			copyFiles(backup, volume)
 		}
 	}, true, c.others("")...)
-	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonVolumeRebound)
-	c.eventually("waiting until the restored Pods are ready", settle, c.notReady)
-	c.eventually("waiting until the archiver notices the rollback", settle, func(context.Context) string {
-		if now := c.lineage("demo"); now == original || now == "" {
-			return "its lineage is " + now
-		}
-		return ""
-	})
-	c.putKeys(forkedKeys, forked)
-	return c, early
 }
 
 // putKeys writes keys with a prefix, and waits until they are archived.
@@ -102,7 +138,7 @@ func (c *cluster) putKeys(prefix string, count int) {
 	c.archived("demo")
 }
 
-// approveUntilAsked approves the plan for restored members that still serve, and returns the plan that asks the user to
+// approveUntilAsked approves the plan for restored members that still run, and returns the plan that asks the user to
 // choose. It logs what the plugin prints.
 func (c *cluster) approveUntilAsked() v1alpha1.QuorumLossStatus {
 	c.t.Helper()
