@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -74,6 +75,31 @@ func TestHibernation_KeepsDataAndMembers(t *testing.T) {
 	writing.continues()
 	c.isSealed()
 	writing.nothingLost()
+}
+
+// A providerID cannot be removed, so the test ends by registering the node anew, and does not run in parallel.
+func TestHibernation_KeepsCloudNodeOfLocalVolume(t *testing.T) {
+	w := newWorld(t)
+	w.localOnly()
+	c := w.create("demo", spec(1))
+	c.ready()
+	kept, node := c.fill(), c.nodeOf("demo-0")
+	w.kubectl("patch", "node", node, "-p", `{"spec":{"providerID":"aws:///test/i-1"}}`)
+	defer func() { w.retire(node)() }()
+	c.hibernate(true)
+	c.condition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonHibernated)
+	c.reports("a placeholder Pod keeps autoscalers")
+	w.kubectl("wait", "--for=condition=Ready", "pod/demo-0-placeholder")
+	if p := c.placeholders()[0]; p.Spec.NodeName != node || p.Annotations[member.AnnotationDoNotDisrupt] != "true" {
+		t.Errorf("the placeholder is on %s with %v, want it to keep %s", p.Spec.NodeName, p.Annotations, node)
+	}
+	t.Log(c.pluginSays(c.plugin(), []string{"status", "demo"}, "placeholder Pod"))
+	c.hibernate(false)
+	c.ready()
+	c.holds(kept)
+	if left := c.placeholders(); len(left) > 0 {
+		t.Errorf("%s is left after waking", left[0].Name)
+	}
 }
 
 func TestHibernation_NewClusterFormsFirst(t *testing.T) {

@@ -161,8 +161,8 @@ func TestHibernation_AsleepAndWaking(t *testing.T) {
 	}{
 		"at rest":                 {asleep(), "Remove spec.hibernated to wake the cluster"},
 		"a change of replicas":    {asleep().Replicas(5), "the spec asks for 5 voters, and etcd has 3"},
-		"a volume that was lost":  {asleep().NoVolume(1), "no Pods are running"},
-		"certificates of its own": {asleep().TLS(), "no Pods are running"},
+		"a volume that was lost":  {asleep().NoVolume(1), "no members are running"},
+		"certificates of its own": {asleep().TLS(), "no members are running"},
 	}
 	for name, row := range tests {
 		t.Run(name, func(t *testing.T) {

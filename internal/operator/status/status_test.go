@@ -150,7 +150,7 @@ func TestConditions(t *testing.T) {
 			}},
 		"a hibernated cluster is as specified, but not available": {
 			statetest.Formed(3).Spec(hibernated).NoPod(0, 1, 2).Unlisted(), nil, conditions{
-				"True Hibernated: no Pods are running", stopped, "False Hibernated: Remove spec.hibernated to wake", stopped,
+				"True Hibernated: no members are running", stopped, "False Hibernated: Remove spec.hibernated to wake", stopped,
 			}},
 		"a hibernated cluster that is paused": {
 			statetest.Formed(3).Spec(hibernated).Spec(paused).NoPod(0, 1, 2).Unlisted(), nil, conditions{
@@ -363,7 +363,7 @@ func TestStatus_KeepsMembershipWhileListFails(t *testing.T) {
 func TestStatus_TransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	_, before := settled(statetest.Formed(3))
 	for i := range before.Conditions {
-		before.Conditions[i].LastTransitionTime = metav1.NewTime(statetest.Now)
+		before.Conditions[i].LastTransitionTime = metav1.NewTime(statetest.Now.Add(-time.Hour))
 	}
 	_, after := settled(statetest.Formed(3).Crash(1).With(func(c *state.Cluster) { c.Object.Status = *before.DeepCopy() }))
 	for _, cond := range after.Conditions {

@@ -37,7 +37,7 @@ func hibernationQuestion(c *v1alpha1.EtcdCluster) string {
 		return c.Name + " is already hibernated, so nothing else stops, and nothing is deleted."
 	}
 	return "All members of " + c.Name + " will stop, and it will be unavailable until you wake it. " +
-		"Its volumes are kept, but local volumes are lost if an autoscaler removes their empty nodes."
+		"Its volumes are kept, but local volumes are lost if their nodes are deleted."
 }
 
 func describeHibernation(before, after *v1alpha1.EtcdCluster) string {
@@ -50,7 +50,7 @@ func describeHibernation(before, after *v1alpha1.EtcdCluster) string {
 	}
 	onLocalVolumes := func(w v1alpha1.Wait) bool { return w.Reason == reasons.LocalVolumesAsleep.Reason }
 	if slices.ContainsFunc(after.Status.Waits, onLocalVolumes) { // --yes skips the question
-		return happened + " on local volumes, whose nodes no autoscaler may remove"
+		return happened + " on local volumes, whose nodes must not be deleted"
 	}
 	return happened
 }
