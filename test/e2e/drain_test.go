@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/manual"
 	"github.com/quorate/quorate/test/verdict"
 )
 
@@ -157,27 +158,55 @@ func TestDrain_DuringScaling(t *testing.T) {
 	writing.gapAtMost(tolerable)
 }
 
+// The drain starts without a cordon before it, as in a node upgrade.
 func TestDrain_SingleMemberLeavesWithoutDowntime(t *testing.T) {
-	c := newWorld(t).create("demo", spec(1))
+	for name, storage := range map[string]v1alpha1.StorageSpec{
+		"on a local volume": spec(1).Storage, "ephemeral": {Ephemeral: &v1alpha1.EphemeralStorage{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			drainSingleMember(newWorld(t).create("demo", spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Storage = storage })))
+		})
+	}
+}
+
+func drainSingleMember(c *cluster) {
+	c.t.Helper()
+	c.localOnly() // its volumes are local
 	before := c.ready()
-	writing := c.write()
-	pod := c.pod("demo-0")
-	c.cordon(pod.Spec.NodeName)
-	c.eventually("waiting until the member runs on another node", settle, func(ctx context.Context) string {
-		now := c.get()
-		if len(now.Status.Members) != 1 || now.Status.Members[0].Name != "demo-0" ||
-			ptr.Deref(now.Status.Members[0].Node, pod.Spec.NodeName) == pod.Spec.NodeName {
+	c.isProtectedFromEvictions(1)
+	writing, node, began := c.write(), c.nodeOf("demo-0"), time.Now()
+	c.openLater(node)
+	c.must(c.drain(c.ctx, node, settle))
+	c.t.Logf("the drain took %s", time.Since(began).Round(time.Second))
+	c.await("waiting until the member runs on another node", func(now *v1alpha1.EtcdCluster) string {
+		if m := now.Status.Members; len(m) != 1 || m[0].Name != "demo-0" || ptr.Deref(m[0].Node, node) == node {
 			return framework.ShortStatus(now)
 		}
 		return framework.Ready(now)
 	})
-	c.ready()
-	c.must(c.drain(c.ctx, pod.Spec.NodeName, 30*time.Second))
 	writing.continues()
 	c.sameCluster(before)
 	c.onlyVolumesOfMembers()
 	writing.nothingLost()
 	writing.gapAtMost(tolerable)
+}
+
+func TestDrain_PausedSingleMemberIsReleasedAsTheStatusSays(t *testing.T) {
+	c := newWorld(t).create("demo", spec(1))
+	c.localOnly()
+	c.ready()
+	c.isProtectedFromEvictions(1)
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) })
+	c.reports("kubectl delete pdb")
+	node := c.nodeOf("demo-0")
+	c.openLater(node)
+	if err := c.drain(c.ctx, node, 6*time.Second); err == nil {
+		t.Fatal("the drain evicted the only copy")
+	}
+	status := c.pluginSays(c.plugin(), []string{"status", "demo"}, "cannot move")
+	t.Log(status)
+	c.runBlock(manual.Block{Page: "the status", Text: c.find(`kubectl delete pdb \S+ -n [\w-]+`, status)})
+	c.must(c.drain(c.ctx, node, settle))
 }
 
 // Karpenter marks the nodes that it is about to remove, and does not cordon them.

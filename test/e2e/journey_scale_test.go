@@ -9,6 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func TestJourney_ScaleUpAndDownUnderWrites(t *testing.T) {
@@ -31,7 +33,7 @@ func growAndShrink(t *testing.T, sizes ...int) {
 		w.continues()
 		c.onlyVolumesOfMembers()
 		if replicas == 1 {
-			c.blocksNoDrain()
+			c.protectsOnlyCopy()
 		} else {
 			c.isProtectedFromEvictions(replicas/2 + 1)
 		}
@@ -42,10 +44,14 @@ func growAndShrink(t *testing.T, sizes ...int) {
 	w.gapAtMost(tolerable)
 }
 
-// blocksNoDrain checks that the status reports a single member, and that no PDB blocks evictions.
-func (c *cluster) blocksNoDrain() {
+// protectsOnlyCopy checks that the status reports a single member, which has a PDB only on a local volume.
+func (c *cluster) protectsOnlyCopy() {
 	c.t.Helper()
 	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonSingleMember)
+	if c.pod(c.key.Name + "-0").Annotations[member.AnnotationDoNotDisrupt] == metadata.True {
+		c.isProtectedFromEvictions(1)
+		return
+	}
 	ctx, cancel := c.within(settle)
 	defer cancel()
 	c.must(c.AwaitGone(ctx, c.pdb()))

@@ -23,6 +23,7 @@ func TestMutants_Apply(t *testing.T) {
 	var want []string
 	for _, m := range mutants() {
 		switch {
+		case m.test != "":
 		case m.outcome == "":
 			want = append(want, m.file())
 		case !slices.Contains(caseNames(), m.outcome):
@@ -48,6 +49,10 @@ func TestMutants_Caught(t *testing.T) {
 	for _, m := range mutants() {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
+			if m.test != "" {
+				m.checkTestFails(t, binary)
+				return
+			}
 			if m.outcome != "" {
 				m.checkOutcomeChanges(t, binary)
 				return
@@ -69,6 +74,15 @@ func (m mutant) checkOutcomeChanges(t *testing.T, binary string) {
 	play.Env = append(os.Environ(), mutantVariable+"="+m.name)
 	if out, _ := play.CombinedOutput(); !strings.Contains(string(out), updateOutcomes) {
 		t.Errorf("the case %q does not catch the mutant. The invariant: %s\n%s", m.outcome, m.breaks, out)
+	}
+}
+
+// checkTestFails runs the mutant's test, which make test runs without the bug.
+func (m mutant) checkTestFails(t *testing.T, binary string) {
+	run := exec.Command(binary, "-test.run=^"+m.test+"$")
+	run.Env = append(os.Environ(), mutantVariable+"="+m.name)
+	if out, _ := run.CombinedOutput(); !strings.Contains(string(out), "--- FAIL: "+m.test+" ") {
+		t.Errorf("%s does not catch the mutant. The invariant: %s\n%s", m.test, m.breaks, out)
 	}
 }
 
