@@ -18,7 +18,8 @@ func (p *place) flags(fs *flag.FlagSet) {
 		return d.Decode(&p.Destination)
 	})
 	fs.StringVar(&p.Folder, "folder", "", "folder of the archive below the prefix: NAMESPACE/NAME of its EtcdArchive")
-	fs.StringVar(&p.Identity, "identity", "", "file with the age identity of an encrypted archive")
+	fs.StringVar(&p.Identity, "identity", "", "file with the age identity of an encrypted archive. Keys that only "+
+		"decrypt can be in FILE.retired")
 	fs.StringVar(&p.Credentials, "credentials", "", "directory with the keys of credentialsSecret, one per file "+
 		"(default: read them from environment variables)")
 }

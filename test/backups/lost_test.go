@@ -74,7 +74,7 @@ func TestLostBackup_KeyIsReplaced(t *testing.T) {
 		w.setKeys("third")
 		w.runCronJob()
 		follow(w, advice.Follows(t, reasons.AddFormerKey), etcdBackup, func(string) {
-			w.setKeys("third\nsecond")
+			w.setRetiredKeys("second")
 			w.runCronJob()
 		})
 	})

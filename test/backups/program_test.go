@@ -72,7 +72,7 @@ func (w *world) takeSnapshot(s *storage, arguments map[string]string) report.Mad
 	l, keys := w.openLineage(s), w.keyIDs(arguments["--identity"] != "")
 	l.until, s.copies, s.proofs = w.now, append(s.copies, encryptedCopy{w.now, keys}), append(s.proofs, w.now)
 	made := report.Made{
-		Lineage: l.id, Revision: 7, Time: w.now, From: l.began, Etcd: "3.6.16", KeyIDs: keys, Locked: s.locked(keys),
+		Lineage: l.id, Revision: 7, Time: w.now, From: l.began, Etcd: "3.6.16", KeyIDs: keys, Locked: s.locked(w.withRetiredKeys(keys)),
 	}
 	if id := arguments["--id"]; id != "" {
 		s.named[id] = namedBackup{owner: arguments["--owner"], at: w.now, keys: keys}
@@ -156,7 +156,7 @@ func (w *world) survey(pod *corev1.Pod, r *report.Report) {
 		return !rival.Active && arguments["--supersedes"] == rival.Lineage
 	})
 	keys := w.keyIDs(arguments["--identity"] != "")
-	r.Lineage, r.From, r.Locked = w.lineage.id, w.lineage.began, s.locked(keys)
+	r.Lineage, r.From, r.Locked = w.lineage.id, w.lineage.began, s.locked(w.withRetiredKeys(keys))
 	if r.NeedsKey() && r.Problem == "" {
 		s.copies = append(s.copies, encryptedCopy{w.now, keys})
 	}

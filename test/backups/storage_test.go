@@ -152,7 +152,7 @@ func (w *world) check(s *storage, arguments map[string]string) report.Checked {
 		switch b, stored := s.named[id]; {
 		case !stored:
 			found.Missing.SetBit(found.Missing, i, 1)
-		case len(b.keys) > 0 && !sets.New(b.keys...).HasAny(keys...):
+		case len(b.keys) > 0 && !sets.New(b.keys...).HasAny(w.withRetiredKeys(keys)...):
 			found.Locked.SetBit(found.Locked, i, 1)
 		}
 	}

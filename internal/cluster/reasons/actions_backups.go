@@ -13,8 +13,10 @@ var (
 	FixQuoted                 = action("Fix the error that the message quotes; the Pod's log has the details")
 	CheckIdentityPermissions  = action("If access is denied, check which cloud permissions ServiceAccount %s has")
 
-	AddFormerKey = action("Put the former key back into the entry identity of Secret %s, on its own line, and keep any " +
-		"new key")
+	AddFormerKey = action("Put the former key into the entry identity.retired of Secret %s, on its own line, and keep " +
+		"the other keys")
+	AddActiveKey = action("Put a key that is not retired into the entry identity of Secret %s. Keep former keys in " +
+		"identity.retired")
 	GiveUpBackup            = action("If the key is lost or revoked, delete this EtcdBackup")
 	EncryptAgain            = action("Create the EtcdArchive again with its former spec.encryption")
 	RecreateBackupSecret    = action("Create Secret %s again with its former content")

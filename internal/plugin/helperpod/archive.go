@@ -95,8 +95,8 @@ func CheckNeeds(ctx context.Context, p *cli.Plugin, at v1alpha1.ArchiveLocation)
 	if e := at.Encryption; e != nil && lacks(ctx, p, "Secret", p.Key(e.IdentitySecret.Name)) {
 		fmt.Fprintf(p.Err, "The archive is encrypted, and its identity Secret %s does not exist. Create it before "+
 			"you restore: kubectl -n %s create secret generic %s "+
-			"--from-file=identity=FILE\n", e.IdentitySecret.Name, p.Namespace,
-			e.IdentitySecret.Name)
+			"--from-file=identity=FILE\nIf it had retired keys, add --from-file=identity.retired=FILE\n",
+			e.IdentitySecret.Name, p.Namespace, e.IdentitySecret.Name)
 		at.Encryption = nil
 	}
 	return at, nil
