@@ -65,7 +65,7 @@ func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err
 		default: // a repair is in progress
 		}
 	}
-	return r, open || r.NeedsKey() || len(r.Holes)+len(r.Lost) < found, nil
+	return r, open || r.NeedsKey() || r.Exposed.Newest || len(r.Holes)+len(r.Lost) < found, nil
 }
 
 // withoutPending drops the revisions that the log has yet to reach. A full copy can be stored before the segments that

@@ -50,7 +50,7 @@ func OfArchive(seen *backups.Archive, d plan.Archive, refusals backups.Refusals)
 	}
 	s.BackupCheck = v.BackupCheck()
 	s.Waits = reasons.Waits(v.Now, v.problems(ready, archiving, proven, s.Gaps), s.Waits)
-	ready.Message = reasons.Join(append([]string{ready.Message}, v.findings()...)...)
+	ready.Message = reasons.Join(append([]string{ready.Message, v.exposure()}, v.findings()...)...)
 	if v.Moved() { // only now, because an edit alone must not end a failure while the cluster is hibernated
 		proven = v.unproven()
 	}
