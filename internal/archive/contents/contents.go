@@ -42,6 +42,10 @@ type Lineage struct {
 	Snapshots []State `json:"snapshots,omitempty"`
 	// Backups are the named backups.
 	Backups []Backup `json:"backups,omitempty"`
+	// RestoreTests are the passed restore tests that have not expired, oldest first. RestoreTestsError is set instead if
+	// they could not be read.
+	RestoreTests      []RestoreTest `json:"restoreTests,omitempty"`
+	RestoreTestsError string        `json:"restoreTestsError,omitempty"`
 	// Locked reports whether the newest state is encrypted with a key that the reader does not have.
 	Locked bool `json:"locked,omitempty"`
 	// Problem is a sentence that says what prevents a restore, or "".
@@ -77,6 +81,18 @@ type Backup struct {
 	Bytes int64 `json:"databaseBytes,omitempty"`
 	// Gone reports whether the copy was deleted from the store.
 	Gone bool `json:"gone,omitempty"`
+}
+
+// RestoreTest is a restore test that has passed.
+type RestoreTest struct {
+	// Time is when it passed.
+	Time     time.Time `json:"time"`
+	Revision int64     `json:"revision"`
+	Keys     int       `json:"keys"`
+	// Etcd is the etcd version that served the data.
+	Etcd string `json:"etcd"`
+	// HashMatched reports whether the data was also compared with the members' hash, which exists after a compaction.
+	HashMatched bool `json:"hashMatched"`
 }
 
 // Check is what a restore would find. Either State or Refusal is set.

@@ -107,3 +107,31 @@ Lineage b, 0 B
 		t.Errorf("the outcome is %q", got)
 	}
 }
+
+func TestContents_ListsNewestRestoreTests(t *testing.T) {
+	t.Parallel()
+	l := contents.Lineage{ID: "a", Newest: new(stored(7, 7))}
+	for day := 1; day <= 7; day++ {
+		l.RestoreTests = append(l.RestoreTests, contents.RestoreTest{
+			Time: stored(0, day).Time, Revision: int64(day), Keys: 12, Etcd: "3.7.5", HashMatched: day == 7,
+		})
+	}
+	unread := contents.Lineage{ID: "b", Replaced: true, RestoreTestsError: "access denied"}
+	want := `shop/demo: 0 B stored
+
+Lineage a, 0 B
+  tests passed  2026-01-01T12:00:00Z to 2026-01-02T12:00:00Z  2 (listed with -o json)
+  test passed   2026-01-03T12:00:00Z                          revision 3, 12 keys, etcd 3.7.5
+  test passed   2026-01-04T12:00:00Z                          revision 4, 12 keys, etcd 3.7.5
+  test passed   2026-01-05T12:00:00Z                          revision 5, 12 keys, etcd 3.7.5
+  test passed   2026-01-06T12:00:00Z                          revision 6, 12 keys, etcd 3.7.5
+  test passed   2026-01-07T12:00:00Z                          revision 7, 12 keys, etcd 3.7.5, matched the members' hash
+
+Lineage b, 0 B (superseded)
+  Its restore tests cannot be read: access denied
+`
+	got := Contents(contents.Archive{Lineages: []contents.Lineage{l, unread}}, "shop/demo", stored(0, 7).Time)
+	if diff := cmp.Diff(want, got[:min(len(got), len(want))]); diff != "" {
+		t.Error(diff)
+	}
+}
