@@ -37,3 +37,11 @@ func TestDefault_SuggestedInSamples(t *testing.T) {
 		t.Error("no sample suggests a version")
 	}
 }
+
+// An older etcd may be unable to read the backups of a cluster with the default version.
+func TestDefault_RunsTheSampleRestoreTest(t *testing.T) {
+	content, err := os.ReadFile("../../../config/samples/verify_backup.yaml")
+	if want := regexp.MustCompile(`/etcd:v` + Default + `\s`); err != nil || !want.Match(content) {
+		t.Errorf("the sample does not run etcd %s: %v", Default, err)
+	}
+}
