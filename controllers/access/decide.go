@@ -65,7 +65,8 @@ func decideUserChanges(o observation) decision {
 // decideForUnmanagedUsers decides for a cluster whose etcd users the operator does not manage. The decision leaves etcd
 // unchanged, and records who has full access. Users get their passwords in advance, so that they have them when needed.
 func (o observation) decideForUnmanagedUsers() decision {
-	if record := o.rootSecretWithFullAccessUsers(); o.secret != nil || len(record.FullAccess) > 0 {
+	record := o.rootSecretWithFullAccessUsers()
+	if o.secret != nil || len(record.FullAccess) > 0 || record.Hold.ByUsers {
 		return decision{record: &record}
 	}
 	return decision{}

@@ -34,7 +34,7 @@ func canIssueCertificates(c *v1alpha1.EtcdCluster) bool {
 func (o observation) rootSecretWithFullAccessUsers() jobs.RootUser {
 	record, full := o.record, map[string]bool{}
 	record.FullAccess, record.Withdrawn, record.Passwords = nil, nil, o.passwordVersions()
-	record.Previous = o.allPreviousPasswords()
+	record.Previous, record.Hold = o.allPreviousPasswords(), o.holdToRecord()
 	for i := range o.users {
 		if u := &o.users[i]; canIssueCertificates(o.cluster) && permissions.Permitted(o.cluster, u).All {
 			record.FullAccess, full[namespacedName(u)] = append(record.FullAccess, namespacedName(u)), true

@@ -29,6 +29,7 @@ const (
 	keyPasswords  = "passwords"
 	keyPrevious   = "previous-passwords"
 	keyWatches    = "open-watches"
+	keyHold       = "default-held"
 	// ownUser ends the line of a password that has its own etcd user.
 	ownUser = "own-user"
 )
@@ -54,6 +55,16 @@ type RootUser struct {
 	Previous map[types.UID][]PreviousPassword
 	// Watches are those that may have outlasted their users' access.
 	Watches OpenWatches
+	// Hold is how EtcdUsers without a common name keep the default from turning authentication on.
+	Hold DefaultHold
+}
+
+// DefaultHold records that EtcdUsers without a common name have held the default back. It is stored as JSON.
+type DefaultHold struct {
+	// ByUsers reports whether such users existed when the record was written.
+	ByUsers bool `json:"byUsers,omitempty"`
+	// Until is when the hold ends, once the last of them is gone.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // OpenWatches is the record for the rollouts that end withdrawn users' watches. It is stored as JSON.
@@ -124,6 +135,9 @@ func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
 	}
 	if len(r.Watches.Reads) > 0 || !r.Watches.Started.IsZero() {
 		s.Data[keyWatches], _ = json.Marshal(r.Watches) // plain data
+	}
+	if r.Hold != (DefaultHold{}) {
+		s.Data[keyHold], _ = json.Marshal(r.Hold) // plain data
 	}
 	return s
 }
@@ -196,6 +210,7 @@ func ReadRootUser(s *corev1.Secret) RootUser {
 		r.Passwords = decodePasswords(lines)
 	}
 	_ = json.Unmarshal(s.Data[keyWatches], &r.Watches) // a damaged record must not keep access from being withdrawn
+	_ = json.Unmarshal(s.Data[keyHold], &r.Hold)       // nor hold the default back for good
 	return r
 }
 
