@@ -107,14 +107,18 @@ func (o observation) unrevokedPermissionNotices() []v1alpha1.UserNotice {
 	for i := range o.users {
 		permitted[permissions.Name(&o.users[i])] = permissions.Permitted(o.cluster, &o.users[i])
 	}
+	why := cmp.Or(o.whyCannotChangeUsers(), "status.waits shows the error")
+	why = "the operator cannot update the users of the cluster: " + why
+	if len(o.unapplied) > 0 {
+		why = "the operator is still withdrawing access from other users"
+	}
 	var list []v1alpha1.UserNotice
 	for _, name := range slices.DeleteFunc(o.store.Unwanted(nil), permissions.IsPasswordUser) {
 		namespace, user, isEtcdUser := strings.Cut(name, ".")
 		if has := o.store.User(name); isEtcdUser && !permitted[name].Includes(has) {
 			list = append(list, v1alpha1.UserNotice{
 				Name: namespace + "/" + user, Reason: reasons.UsersNotWritten.Reason,
-				Message: "it keeps " + has.Summary() + ", because the operator cannot update the users of the cluster: " +
-					cmp.Or(o.whyCannotChangeUsers(), "status.waits shows the error"),
+				Message: "it keeps " + has.Summary() + ", because " + why,
 			})
 		}
 	}

@@ -55,6 +55,8 @@ type observation struct {
 	// containers are the IDs of the members' running containers.
 	containers []string
 	store      *permissions.Store
+	// unapplied are the changes that this reconcile has left to the next batch.
+	unapplied []permissions.Change
 }
 
 // whyCannotChangeUsers says why etcd's users cannot be changed now; empty if the operator can change them.

@@ -188,6 +188,7 @@ func (r *Reconciler) observe(ctx context.Context, u *v1alpha1.EtcdUser) (observa
 	}
 	seen.cluster = c
 	seen.grant, seen.held = r.Ledger.Grant(c, u)
+	seen.absent = r.Ledger.Absent(c, u)
 	var err error
 	seen.clientCA, err = r.clientCA(ctx, c)
 	return seen, err

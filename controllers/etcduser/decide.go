@@ -45,9 +45,10 @@ type observation struct {
 	confirmed bool
 	taken     map[string]error
 	// grant confirms that the user is set up in etcd, and is nil until then. held says why the cluster cannot set the user
-	// up now; empty if that is about to happen.
-	grant *access.Grant
-	held  string
+	// up now; empty if that is about to happen. absent reports whether etcd is known to lack the user.
+	grant  *access.Grant
+	held   string
+	absent bool
 	// signed is the certificate that cert-manager has just signed, with its key. unsigned is the error if it has not.
 	signed   pki.Pair
 	unsigned error
@@ -168,6 +169,7 @@ func decideIfWaitingForCluster(u *v1alpha1.EtcdUser, seen observation) (decision
 	c, cluster := seen.cluster, "EtcdCluster "+certs.ClusterOfUser(u).String()
 	was := ptr.Deref(meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
 	ready := metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStarting}
+	wasReady := was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation
 	switch {
 	case len(c.Status.Endpoints) == 0:
 		ready.Message = cluster + " has not started yet"
@@ -186,7 +188,7 @@ func decideIfWaitingForCluster(u *v1alpha1.EtcdUser, seen observation) (decision
 		return d, true
 	case seen.held == "":
 		return decision{}, true // the answer comes in a moment
-	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCurrentCertificate(u):
+	case wasReady && !seen.absent && seen.hasCurrentCertificate(u):
 		return decision{}, true // it was issued before this process started
 	default:
 		ready.Message = "the user is waiting for " + cluster + ": " + seen.held

@@ -55,8 +55,8 @@ func tenantMutants() []mutant {
 			effective, "} else if u.All || r.isPrefix() {", "} else if (u.All || r.isPrefix()) && !MUTANT {",
 		}}},
 		{name: "revoke before granting", breaks: less, edits: []mutation{{
-			changes, "if !s.Foreign(u.Name) {", "if MUTANT && !s.Foreign(u.Name) {\nlist = slices.Concat(list, s.narrowedRanges(u), " +
-				"s.rangeChanges(u), s.userChanges(u, passwords[u.Name]), s.roleChanges(u))\n} else if !s.Foreign(u.Name) {",
+			changes, "s.roleChanges(u), s.narrowedRanges(u))", "s.roleChanges(u), s.narrowedRanges(u))\nif MUTANT {\n" +
+				"list = slices.Concat(s.narrowedRanges(u), s.rangeChanges(u), s.userChanges(u, passwords[u.Name]), s.roleChanges(u))\n}",
 		}}},
 		{name: "narrow a prefix before the one below it is granted", breaks: less, focus: "applies", edits: []mutation{{
 			changes, "r.sameKeys); i >= 0 {", "r.sameKeys); i >= 0 && !MUTANT {",

@@ -1,6 +1,7 @@
 package permissions
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -41,26 +42,54 @@ func (c Change) String() string {
 	return strings.Join(strings.Fields(fmt.Sprintln(c.Kind, c.User, c.Role, c.Range.Key)), " ")
 }
 
+// RecordsPassword reports whether the change completes the one that set a password. Without it, that one is repeated.
+func (c Change) RecordsPassword() bool { return strings.HasPrefix(c.Role, PasswordPrefix) }
+
+// Subject returns the user that the change is for.
+func (c Change) Subject() string {
+	role := strings.TrimPrefix(strings.TrimPrefix(c.Role, RolePrefix), PasswordPrefix)
+	owner, _, _ := strings.Cut(role, ":")
+	return cmp.Or(c.User, owner)
+}
+
 // Changes returns the calls that make the operator's users match the wanted ones. They can be interrupted at any point.
+// Deletions come first, then the users that lose something, and new users last: etcd hashes a password for each of
+// those, which takes about 0.1 s.
 // Invariant: a user that the operator did not create is never changed.
 func (s *Store) Changes(wanted []User) []Change {
-	var list []Change
+	var narrowed, newPasswords, others []Change
 	passwords := s.passwordRoles()
+	for _, u := range wanted {
+		if s.Foreign(u.Name) {
+			continue
+		}
+		// Ranges are narrowed last, so that keys which stay open are open all the time.
+		list := slices.Concat(s.rangeChanges(u), s.userChanges(u, passwords[u.Name]), s.roleChanges(u), s.narrowedRanges(u))
+		switch {
+		case len(list) == 0:
+		case !u.Includes(s.User(u.Name)):
+			narrowed = append(narrowed, list...)
+		case slices.ContainsFunc(list, func(c Change) bool { return c.Kind == SetPassword }):
+			newPasswords = append(newPasswords, list...)
+		default:
+			others = append(others, list...)
+		}
+	}
+	return slices.Concat(s.deletions(wanted, passwords), narrowed, newPasswords, others)
+}
+
+// deletions remove the unwanted users, which ends their access, and then their roles.
+func (s *Store) deletions(wanted []User, passwords map[string][]string) []Change {
+	var users, roles []Change
 	for _, name := range s.Unwanted(wanted) {
 		if _, exists := s.Users[name]; exists {
-			list = append(list, Change{Kind: DeleteUser, User: name})
+			users = append(users, Change{Kind: DeleteUser, User: name})
 		}
 		for _, role := range append(passwords[name], RolePrefix+name) {
-			list = append(list, Change{Kind: DeleteRole, Role: role})
+			roles = append(roles, Change{Kind: DeleteRole, Role: role})
 		}
 	}
-	for _, u := range wanted {
-		if !s.Foreign(u.Name) {
-			list = append(list, slices.Concat(s.rangeChanges(u), s.userChanges(u, passwords[u.Name]), s.roleChanges(u))...)
-			list = append(list, s.narrowedRanges(u)...) // last, so that keys which stay open are open all the time
-		}
-	}
-	return list
+	return append(users, roles...)
 }
 
 // Unwanted returns the operator's users that are no longer declared.

@@ -68,6 +68,11 @@ func (s *Store) Foreign(name string) bool {
 	return exists && !s.Owns(name)
 }
 
+// Lacks reports whether a user that the operator would create does not exist, or does not have its role yet.
+func (s *Store) Lacks(name string) bool {
+	return !s.Foreign(name) && !slices.Contains(s.Users[name], RolePrefix+name)
+}
+
 // User returns a user with its current permissions.
 func (s *Store) User(name string) User {
 	return User{Name: name, All: slices.Contains(s.Users[name], Root), Ranges: s.Roles[RolePrefix+name]}
