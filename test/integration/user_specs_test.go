@@ -87,13 +87,14 @@ func TestAuthentication_NeedsDedicatedCA(t *testing.T) {
 	}
 }
 
-func TestAuthentication_ByDefaultRefusesUnsafeTLSEdits(t *testing.T) {
+func TestAuthentication_ByDefaultRefusesUnsafeEdits(t *testing.T) {
 	namespace := newNamespace(t)
 	const (
 		alone   = "first set access.authentication: Disabled"
 		secrets = `"tls": {"mode": "Secrets", "secrets": {"peer": "a", "server": "b", "client": "c"}}`
 		issuer  = `"tls": {"mode": "CertManager", "certManager": {"peerIssuer": {"name": "a"}, "clientIssuer": {"name": "b", "kind": "%s"}}}`
 		plain   = `"tls": {"plainClients": true}`
+		gateway = `"etcd": {"extraArgs": [{"name": "enable-grpc-gateway", "value": "%t"}]}`
 		on      = `{"status": {"authentication": "Enabled"}}`
 	)
 	patch := func(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
@@ -111,6 +112,13 @@ func TestAuthentication_ByDefaultRefusesUnsafeTLSEdits(t *testing.T) {
 		{``, on, plain + `, "access": {"authentication": "Disabled"}`, ""},
 		{``, `{}`, plain, ""},
 		{plain, on, `"replicas": 5`, ""},
+		{``, on, fmt.Sprintf(gateway, true), "not with the JSON gateway"},
+		{fmt.Sprintf(gateway, false), on, fmt.Sprintf(gateway, true), "not with the JSON gateway"},
+		{``, on, fmt.Sprintf(gateway, false), ""},
+		{``, on, fmt.Sprintf(gateway, true) + `, "access": {"authentication": "Enabled"}`, ""},
+		{``, on, fmt.Sprintf(gateway, true) + `, "access": {"authentication": "Disabled"}`, ""},
+		{``, `{}`, fmt.Sprintf(gateway, true), ""},
+		{fmt.Sprintf(gateway, true), on, `"replicas": 5`, ""},
 	} {
 		c := createCluster(t, namespace, fmt.Sprint("demo", i), "{"+tt.stored+"}")
 		if err := server.Client.Status().Patch(t.Context(), c, patch(tt.status)); err != nil {
