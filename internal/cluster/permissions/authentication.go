@@ -75,6 +75,12 @@ func HasAuthentication(c *v1alpha1.EtcdCluster) bool {
 	return ptr.Deref(c.Status.Authentication, "") == v1alpha1.AuthenticationEnabled
 }
 
+// OmitsAuthentication reports whether restored data would start without authentication although the spec does not say
+// Disabled. A backup that has authentication is then refused.
+func OmitsAuthentication(c *v1alpha1.EtcdCluster) bool {
+	return AuthenticationUnset(c) && !WantsAuthentication(c) && !HasAuthentication(c)
+}
+
 // admitsTenants reports whether restricted users can rely on authentication. With the field unset, it stays on for as
 // long as they exist.
 func admitsTenants(c *v1alpha1.EtcdCluster) bool {

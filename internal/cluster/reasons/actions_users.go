@@ -30,6 +30,9 @@ var (
 
 	EnableAuthenticationForRestores = action("Set spec.access.authentication of EtcdCluster %s to Enabled")
 
+	AskForAuthentication = action("Add the earlier cluster's spec.access to the manifest, or run: kubectl patch " +
+		`etcdclusters.quorate.dev %s -n %s --type=merge -p '{"spec":{"access":{"authentication":"Enabled"}}}'`)
+
 	GiveGatewayClientsPasswords = action("Give its clients an EtcdUser with a password and withCommonName: false, then " +
 		"set spec.access.gatewayClientsHavePasswords: true")
 	CorrectUserSecrets = action("Correct spec.secrets, or the quota or policy that rejects the Secret. If the Secret is " +

@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/etcd/api/v3/authpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -31,6 +32,35 @@ func TestAuthentication_UnmanagedUsers(t *testing.T) {
 		})
 		if err != nil || (string(got.Password) != "theirs") != tt.replaced || slices.Contains(got.Roles, "root") != (tt.name == "root") {
 			t.Errorf("%s with the role %s became %v (%v)", tt.name, tt.role, &got, err)
+		}
+	}
+}
+
+// The plan of a recovery must warn of exactly the data that a restore refuses.
+func TestDescribe_ReportsAuthenticationThatUnsetSpecRefuses(t *testing.T) {
+	t.Parallel()
+	byHand := func(tx *bolt.Tx) error {
+		bucket, err := tx.CreateBucket([]byte(authBucket))
+		if err != nil {
+			return err
+		}
+		return users{auth: bucket}.switchTo(1)
+	}
+	for name, tt := range map[string]struct {
+		fill func(*bolt.Tx) error
+		want bool
+	}{
+		"none":           {Authentication{}.write, false},
+		"the operator's": {Authentication{Enabled: true}.write, true},
+		"by hand":        {byHand, false},
+	} {
+		path, report := filepath.Join(t.TempDir(), "db"), podresult.DataReport{}
+		if err := errors.Join(datadir.Change(path, tt.fill), Describe(path, &report)); err != nil {
+			t.Fatal(err)
+		}
+		refused := errors.Is(datadir.Change(path, Authentication{Unset: true}.write), errWouldOpen)
+		if report.Authentication != tt.want || refused != tt.want {
+			t.Errorf("%s: reported is %t, and refused is %t", name, report.Authentication, refused)
 		}
 	}
 }

@@ -78,10 +78,12 @@ func (j Job) examine(ctx context.Context, source *datadir.Source, at []int64) (p
 	return r, Describe(source.Copy, &r)
 }
 
-// Describe adds the size of a database to its report, and the origin if that is about the report's cluster.
+// Describe adds the size and the authentication of a database to its report, and the origin if that is about the
+// report's cluster.
 func Describe(database string, r *podresult.DataReport) error {
 	return datadir.View(database, func(tx *bolt.Tx) error {
-		r.Size = tx.Size()
+		enabled, managed := ReadAuthentication(tx)
+		r.Size, r.Authentication = tx.Size(), enabled && managed
 		if o := ReadOrigin(tx); o.Replaces != 0 && o.Cluster == r.ClusterID {
 			r.Descent = podresult.Descent{Replaces: o.Replaces, At: o.At, Recovered: o.Recovered}
 		}

@@ -41,7 +41,10 @@ func cancelOrSwitchIfApprovalChanged(w *planner.Planner, r *state.Reseed) bool {
 func reportFailedRecovery(w *planner.Planner, r *state.Reseed) {
 	c, next := w.Cluster, quorumloss.CurrentPlan(w.Cluster, r)
 	do := c.CancelAdvice(r)
-	if next.Source != "" {
+	switch source := r.Loss.ChosenSource(); {
+	case source.Archive != nil && quorumloss.NeedsAccessSpec(c, *source): // the edit repeats the attempt
+		do = reasons.AskForAuthentication.With(c.Object.Name, c.Object.Namespace)
+	case next.Source != "":
 		do = reasons.ApproveNextSource.With(next.Source, c.Object.Name, c.Object.Namespace).And(do)
 	}
 	w.Report(reasons.SourceFailed.With(r.Loss.ChosenSource().Name + " has failed: " +
