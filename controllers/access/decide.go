@@ -66,7 +66,7 @@ func decideUserChanges(o observation) decision {
 // unchanged, and records who has full access. Users get their passwords in advance, so that they have them when needed.
 func (o observation) decideForUnmanagedUsers() decision {
 	record := o.rootSecretWithFullAccessUsers()
-	if o.secret != nil || len(record.FullAccess) > 0 || record.Hold.ByUsers {
+	if o.secret != nil || len(record.FullAccess) > 0 || record.Hold != (jobs.DefaultHold{}) {
 		return decision{record: &record}
 	}
 	return decision{}

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -40,5 +41,19 @@ func TestStoredWithdrawalsAreRead(t *testing.T) {
 	}})
 	if got := names(o.usersStatus(false).Withdrawn); got != "old/b admin/a admin/b" {
 		t.Errorf("the withdrawn users are %q", got)
+	}
+}
+
+// Never change these values: clusters hold them.
+func TestStoredFormat14_DefaultHold(t *testing.T) {
+	t.Parallel()
+	for stored, want := range map[string]string{
+		`{"byUsers":true}`: "an hour after", `{"until":"2027-01-09T02:00:00Z"}`: "from 2027-01-09T02:00:00Z",
+	} {
+		o := defaulted()
+		o.record = jobs.ReadRootUser(&corev1.Secret{Data: map[string][]byte{"default-held": []byte(stored)}})
+		if got := o.holdOnDefault().Message; !strings.Contains(got, want) {
+			t.Errorf("with %s, the notice is %q", stored, got)
+		}
 	}
 }
