@@ -41,8 +41,7 @@ func (m realMember) Do(ctx context.Context, change permissions.Change) error {
 }
 
 func TestBatch_RealEtcdDeletesUserAmong500New(t *testing.T) {
-	minors := scope.EtcdMinors()
-	server := etcdtest.Start(t, minors[len(minors)-1], t.TempDir())
+	server := etcdtest.Start(t, scope.EtcdMinor(), t.TempDir())
 	o := startOperator(t, world(user("admin.old")))
 	o.Now = time.Now
 	o.dial = func(etcd.Target) (Etcd, error) {

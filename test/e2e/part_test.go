@@ -25,6 +25,7 @@ var quietTests = []string{
 	"TestKubernetesOnTop_MissesNothingUnderFaults",
 	"TestOperator_WritesNothingAtRest",
 	"TestRollout_DNSCacheCutsNoMemberOff",
+	"TestUser_DeletedDuringBatchLosesAccessAtOnce",
 }
 
 // selectTests sets -run to the part and the group that the environment asks for. An explicit -run wins.

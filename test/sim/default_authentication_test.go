@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -56,6 +57,33 @@ func (w *advised) restoresWithAuthentication() (with bool) {
 		})
 	})
 	return with
+}
+
+func TestRestore_UserNotReadyBeforeEtcdHasIt(t *testing.T) {
+	for name, restarts := range map[string]bool{"with one operator": false, "with a new operator at every step": true} {
+		t.Run(name, func(t *testing.T) {
+			w := watching(t, 1)
+			former, sawRestoredData := w.formed, false
+			w.askRestore(1, withConsent)
+			w.await("the user in the restored cluster", func() bool {
+				u, _ := get[*v1alpha1.EtcdUser](w.store, "web", "app")
+				ready := meta.IsStatusConditionTrue(u.Status.Conditions, v1alpha1.ConditionReady)
+				replaced := *w.cluster().Status.ClusterID != metadata.FormatID(former)
+				known := w.formed != former && !w.tenants.users(w.formed).Lacks("web.app")
+				if replaced && ready && !known {
+					t.Fatalf("the user is Ready, but etcd lacks it:\n%s", describeStatus(w.cluster()))
+				}
+				sawRestoredData = sawRestoredData || (replaced && !known)
+				if restarts && !known && (replaced || !meta.IsStatusConditionTrue(w.cluster().Status.Conditions, v1alpha1.ConditionAvailable)) {
+					w.restart(0)
+				}
+				return replaced && ready
+			})
+			if !sawRestoredData {
+				t.Error("the restored cluster never lacked the user")
+			}
+		})
+	}
 }
 
 func TestDefaultAuthentication_NewCluster(t *testing.T) {
@@ -216,9 +244,14 @@ func TestAdvice_AuthDefaultHeld(t *testing.T) {
 		w.follow(advice.Follows(t, reasons.AuthDefaultHeld.Action), func(string) { w.setAuthentication(true) })
 		w.hasAuthentication(true)
 	})
-	t.Run("until that user is deleted", func(t *testing.T) {
+	t.Run("until an hour after that user is deleted", func(t *testing.T) {
 		w := held(t, (*advised).addUserWithoutCommonName)
 		w.deleteUser("web")
+		w.wait(30 * time.Minute)
+		w.restart(0)
+		w.wait(25 * time.Minute)
+		w.hasAuthentication(false)
+		w.wait(6 * time.Minute)
 		w.hasAuthentication(true)
 	})
 	t.Run("until a pause ends", func(t *testing.T) {

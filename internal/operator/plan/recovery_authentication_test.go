@@ -50,7 +50,7 @@ func TestRecovery_RefusedForMissingAccessSpec_AdvisesToAddIt(t *testing.T) {
 	loss := lossOf(t, b)
 	c := b.Consent(loss.ID, "demo-0", "demo-1", "demo-2").Recover(loss, "demo-0", "demo-1", "demo-2").Seeded().Build()
 	r := c.Reseeds[0]
-	r.Volume.Started = false
+	r.Volume.Started, c.Inspections = false, nil
 	r.SeedPod = &state.SeedPod{
 		HelperPod: state.HelperPod{Pod: "restore", Spec: jobs.HelperSpec(jobs.SeedPod(c, *r))}, Failure: "refused", Refused: true,
 	}
