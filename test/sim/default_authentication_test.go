@@ -12,7 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -68,16 +67,16 @@ func TestRestore_UserNotReadyBeforeEtcdHasIt(t *testing.T) {
 			w.await("the user in the restored cluster", func() bool {
 				u, _ := get[*v1alpha1.EtcdUser](w.store, "web", "app")
 				ready := meta.IsStatusConditionTrue(u.Status.Conditions, v1alpha1.ConditionReady)
-				replaced := *w.cluster().Status.ClusterID != metadata.FormatID(former)
-				known := w.formed != former && !w.tenants.users(w.formed).Lacks("web.app")
-				if replaced && ready && !known {
+				serves := w.formed != former && w.truth().quorate
+				known := serves && !w.tenants.users(w.formed).Lacks("web.app")
+				if serves && ready && !known {
 					t.Fatalf("the user is Ready, but etcd lacks it:\n%s", describeStatus(w.cluster()))
 				}
-				sawRestoredData = sawRestoredData || (replaced && !known)
-				if restarts && !known && (replaced || !meta.IsStatusConditionTrue(w.cluster().Status.Conditions, v1alpha1.ConditionAvailable)) {
+				sawRestoredData = sawRestoredData || (serves && !known)
+				if restarts && !known && (serves || !w.truth().quorate) {
 					w.restart(0)
 				}
-				return replaced && ready
+				return serves && ready
 			})
 			if !sawRestoredData {
 				t.Error("the restored cluster never lacked the user")
