@@ -4,7 +4,7 @@ import "strings"
 
 // irregular are the verbs of steps whose past tense does not simply add "d" or "ed".
 var irregular = map[string]string{
-	"begin": "began", "bootstrap": "bootstrapped", "copy": "copied", "drop": "dropped", "give": "gave", "keep": "kept",
+	"begin": "began", "copy": "copied", "drop": "dropped", "give": "gave", "keep": "kept",
 	"make": "made", "rebuild": "rebuilt", "retry": "retried", "stop": "stopped", "take": "took", "transfer": "transferred",
 }
 
@@ -13,7 +13,7 @@ var irregular = map[string]string{
 func DescribeExecuted(s Step) string {
 	switch s.(type) {
 	case Salvage, InspectVolume, InspectArchive, HoldVolume, SwitchCluster, BeginTakeOver, LiftFence, ResumeSource,
-		Defragment, Compact, PadLog, ResizeVolumes, ResizePod, PatchPod:
+		Defragment, Compact, PadLog, ResizeVolumes, ResizePod, PatchPod, CreateLatch:
 		return "Began to " + s.String() // a Pod, the kubelet or a background call does the rest
 	}
 	verb, rest, _ := strings.Cut(s.String(), " ")
