@@ -33,13 +33,13 @@ func (s *Reader) Ask(ctx context.Context, pods []corev1.Pod, span time.Duration)
 }
 
 // FromMembers reads from all running members at once, so that one that hangs does not delay the others. It returns the
-// results of those that succeed, and the first error.
+// results of those that succeed, and the error of the first Pod that fails, so that a live view does not flicker.
 func FromMembers[T any](pods []corev1.Pod, read func(*corev1.Pod) (T, error)) ([]T, error) {
 	var (
 		mu      sync.Mutex
 		all     sync.WaitGroup
 		results []T
-		failed  error
+		failed  = make([]error, len(pods))
 	)
 	for i := range pods {
 		pod := &pods[i]
@@ -53,13 +53,13 @@ func FromMembers[T any](pods []corev1.Pod, read func(*corev1.Pod) (T, error)) ([
 			if errors.Is(err, context.DeadlineExceeded) {
 				err = fmt.Errorf("%s did not answer in time", pod.Name)
 			}
-			if failed = cmp.Or(failed, err); err == nil { // the errors mostly say the same
+			if failed[i] = err; err == nil {
 				results = append(results, result)
 			}
 		})
 	}
 	all.Wait()
-	return results, failed
+	return results, cmp.Or(failed...) // the errors mostly say the same
 }
 
 func running(pod *corev1.Pod) bool {

@@ -1,10 +1,12 @@
 package gather
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -44,9 +47,13 @@ func (s *Reader) Known(ctx context.Context, scope Scope) (view.Known, error) {
 	if scope.Focus && len(r.known.Clusters) == 1 {
 		r.scope.Name, r.scope.Members = r.known.Clusters[0].Name, true
 	}
-	r.together(ctx, r.pods, r.pvcs, r.events, r.archives, r.users, r.operator)
+	r.together(ctx, r.pods, r.backupPods, r.pvcs, r.events, r.archives, r.users, r.operator)
 	r.together(ctx, r.nodes, r.answers, r.rejections)
-	r.known.Time = s.Now()
+	// The answers come in any order, and a live view must not change with it.
+	slices.SortFunc(r.known.Unread, func(a, b view.Gap) int {
+		return cmp.Or(strings.Compare(strings.ToLower(a.What), strings.ToLower(b.What)), strings.Compare(a.Why, b.Why))
+	})
+	r.known.Unread, r.known.Time = slices.Compact(r.known.Unread), s.Now()
 	return r.known, nil
 }
 
@@ -125,8 +132,18 @@ func (r *reading) of() []client.ListOption {
 
 func (r *reading) pods(ctx context.Context) {
 	var list corev1.PodList
-	r.miss("Pods", r.source.Client.List(ctx, &list, r.of()...))
+	r.miss(view.UnreadPods, r.source.Client.List(ctx, &list, r.of()...))
 	r.known.Pods = list.Items
+}
+
+func (r *reading) backupPods(ctx context.Context) {
+	if !r.scope.Members {
+		return
+	}
+	var list corev1.PodList
+	ours := client.MatchingLabels{jobs.LabelArchived: r.scope.Name}
+	r.miss(view.UnreadPods, r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace), ours))
+	r.known.BackupPods = list.Items
 }
 
 func (r *reading) pvcs(ctx context.Context) {
@@ -153,6 +170,9 @@ func (r *reading) archives(ctx context.Context) {
 
 func (r *reading) operator(ctx context.Context) {
 	found, err := r.source.Operator(ctx)
+	if found == nil && err == nil {
+		err = errors.New("its Lease is not in namespace " + OperatorNamespace + ", and you may not list Leases")
+	}
 	r.miss("operator status", err)
 	r.known.Operator = found
 }
@@ -161,7 +181,7 @@ func (r *reading) operator(ctx context.Context) {
 func (r *reading) nodes(ctx context.Context) {
 	if r.scope.Name == "" {
 		var list corev1.NodeList
-		r.miss("nodes", r.source.Client.List(ctx, &list))
+		r.miss(view.UnreadNodes, r.source.Client.List(ctx, &list))
 		r.known.Nodes = list.Items
 		return
 	}
@@ -175,7 +195,7 @@ func (r *reading) nodes(ctx context.Context) {
 				r.known.Nodes = append(r.known.Nodes, node)
 			}
 			if client.IgnoreNotFound(err) != nil {
-				r.miss("nodes", err)
+				r.miss(view.UnreadNodes, err)
 				return
 			}
 		}

@@ -35,9 +35,9 @@ type Server struct {
 
 	token string
 	once  atomic.Pointer[string]
-	// history outlasts a page's connection, which a hidden tab closes.
-	mu      sync.Mutex
-	history map[page.Place][]page.Sample
+	// known is what each page last showed. It outlasts the page's connection, which a hidden tab closes.
+	mu    sync.Mutex
+	known map[page.Place]page.Page
 }
 
 // Path is the dashboard's unguessable path. It keeps out other local users and programs, which can reach the port.
@@ -61,6 +61,13 @@ func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", s.document)
 	mux.HandleFunc("GET /{namespace}/{name}", s.document)
+	mux.HandleFunc("GET /{namespace}/{name}/{$}", func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, path+strings.Trim(r.URL.EscapedPath(), "/"), http.StatusSeeOther)
+	})
+	mux.HandleFunc("GET /", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "There is no such page. The clusters are listed at "+path+", and each is at "+path+"NAMESPACE/NAME.",
+			http.StatusNotFound)
+	})
 	mux.HandleFunc("GET /events", s.events)
 	mux.HandleFunc("GET /style.css", file("text/css; charset=utf-8", page.Style))
 	mux.HandleFunc("GET /live.js", file("text/javascript; charset=utf-8", page.Script))
@@ -70,7 +77,7 @@ func (s *Server) Handler() http.Handler {
 		switch {
 		case !loopback(r.Host):
 			http.Error(w, "This dashboard is only available at localhost or 127.0.0.1.", http.StatusForbidden)
-		case s.isOnce(r.URL.Path):
+		case s.isOnce(r.URL.Path), subtle.ConstantTimeCompare([]byte(r.URL.Path+"/"), []byte(path)) == 1:
 			http.Redirect(w, r, path, http.StatusSeeOther)
 		case subtle.ConstantTimeCompare([]byte(given), []byte(path)) != 1:
 			http.Error(w, "Open the full URL that kubectl quorate ui printed.", http.StatusNotFound)
@@ -111,34 +118,32 @@ func file(kind string, content []byte) http.HandlerFunc {
 }
 
 // read refreshes a page. If nothing can be read, the previous content stays, and the page says so.
-func (s *Server) read(ctx context.Context, was page.Page) page.Page {
-	overview, err := s.Read(ctx, was.Place)
-	switch {
-	case err == nil:
-		was.Overview, was.Problem = overview, ""
-		was.History = s.record(was)
-	case apierrors.IsNotFound(err) && was.Name != "":
-		was.Overview, was.Problem = view.Overview{Time: time.Now()}, ""
-	default:
-		was.Problem = s.Why(err)
-	}
-	return was
-}
-
-// record adds the page's load to the history of its cluster, and returns that.
-func (s *Server) record(p page.Page) []page.Sample {
+func (s *Server) read(ctx context.Context, place page.Place) page.Page {
+	overview, err := s.Read(ctx, place)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.history == nil {
-		s.history = map[page.Place][]page.Sample{}
+	p := s.known[place]
+	p.Place, p.Context, p.Flags = place, s.Context, s.Flags
+	switch {
+	case err == nil:
+		p.Overview = overview
+		p.History = p.Recorded(p.History)
+	case apierrors.IsNotFound(err) && place.Name != "":
+		p.Overview, p.History = view.Overview{Time: time.Now()}, nil
+	default:
+		p.Problem = s.Why(err)
+		return p
 	}
-	s.history[p.Place] = p.Recorded(s.history[p.Place])
-	return s.history[p.Place]
+	if s.known == nil {
+		s.known = map[page.Place]page.Page{}
+	}
+	s.known[place] = p
+	return p
 }
 
 func (s *Server) document(w http.ResponseWriter, r *http.Request) {
 	place := page.Place{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
-	html, err := s.read(r.Context(), page.Page{Place: place, Context: s.Context, Flags: s.Flags}).Document()
+	html, err := s.read(r.Context(), place).Document()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -151,9 +156,9 @@ func (s *Server) document(w http.ResponseWriter, r *http.Request) {
 func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	place := page.Place{Namespace: r.URL.Query().Get("namespace"), Name: r.URL.Query().Get("name")}
-	shown, last := page.Page{Place: place, Context: s.Context, Flags: s.Flags}, ""
+	last := ""
 	for {
-		shown = s.read(r.Context(), shown)
+		shown := s.read(r.Context(), place)
 		html, err := shown.Main()
 		if err != nil {
 			return // the browser asks again, and says that the page is not live

@@ -67,6 +67,9 @@ func TestServer_RequiresTokenAndLocalHost(t *testing.T) {
 		{"all clusters", address, "", 200, "Nothing to do"},
 		{"one cluster", address + "shop/demo", "", 200, "demo-0"},
 		{"through a tunnel", address, "localhost:8080", 200, "Nothing to do"},
+		{"a trailing slash", address + "shop/demo/", "", 200, "demo-0"},
+		{"no slash after the token", strings.TrimSuffix(address, "/"), "", 200, "Nothing to do"},
+		{"no such page", address + "shop", "", 404, "The clusters are listed at"},
 		{"style", address + "style.css", "", 200, "prefers-color-scheme"},
 		{"script", address + "live.js", "", 200, "EventSource"},
 		{"no token", server.URL + "/", "", 404, "full URL"},
@@ -130,5 +133,20 @@ func TestServer_StreamsChanges(t *testing.T) {
 			t.Fatalf("the page never says %q: %v", step.want, lines.Err())
 		}
 		scene.Store(step.next)
+	}
+}
+
+func TestServer_NewConnectionKeepsTheLastKnownState(t *testing.T) {
+	var scene atomic.Value
+	scene.Store("node-away")
+	_, address := serve(t, &scene)
+	get(t, address+"shop/demo", "")
+	scene.Store("")
+	if _, body, _ := get(t, address+"shop/demo", ""); !strings.Contains(body, "Connection lost") || !strings.Contains(body, "node-b is not ready") {
+		t.Errorf("want the last known state, marked as such:\n%s", body)
+	}
+	scene.Store("serving")
+	if _, body, _ := get(t, address+"shop/demo", ""); !strings.Contains(body, "Nothing to do") {
+		t.Errorf("the page does not recover:\n%s", body)
 	}
 }

@@ -17,6 +17,8 @@ func (c Cluster) Concern(now time.Time) string {
 		return "backup " + failing[0].Name + ": " + failing[0].Message
 	case c.WithdrawnText() != "":
 		return c.WithdrawnText()
+	case c.RefusesOwnUser():
+		return c.RefusedText()
 	case len(c.Rejected) > 0:
 		return c.RejectedText(now)
 	case len(c.Busy) > 0:
@@ -28,6 +30,20 @@ func (c Cluster) Concern(now time.Time) string {
 
 // NeedsAttention reports whether an administrator should look at the cluster, whatever its state is.
 func (c Cluster) NeedsAttention() bool { return c.Act || c.Concern(time.Time{}) != "" }
+
+// Outage reports whether clients are not served, or may not be, although the cluster is neither new nor stopped.
+func (c Cluster) Outage() bool { return c.State == Down || c.State == Unknown || c.State == Restoring }
+
+// Urgent reports whether the cluster has a mark in every view: in a list, and in the title of a page.
+func (c Cluster) Urgent() bool { return c.Act || c.Outage() || len(c.FailingArchives()) > 0 }
+
+// MessageSince is when the Message began; nil if the status does not say.
+func (c Cluster) MessageSince() *time.Time {
+	if c.undated {
+		return nil
+	}
+	return c.Since
+}
 
 // Cause is the cluster's line in a list: what is wrong, or else what is happening. It is empty if there is neither.
 func (c Cluster) Cause(now time.Time) string {
@@ -44,7 +60,7 @@ func (c Cluster) Cause(now time.Time) string {
 // CauseSince is when the Cause began; nil if that is not known.
 func (c Cluster) CauseSince() *time.Time {
 	if !c.concernLeads() {
-		return c.Since
+		return c.MessageSince()
 	}
 	if failing := c.FailingArchives(); len(failing) > 0 {
 		return failing[0].failingSince

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -20,7 +21,8 @@ const (
 	Down State = "DOWN"
 	// Unwatched means that the operator is not running. Member health then comes from Pod readiness.
 	Unwatched State = "UNWATCHED"
-	// Unknown means that the operator cannot reach the cluster, which may still be serving.
+	// Unknown means that the operator cannot reach the cluster, or that it is down and the Pods cannot be read. The
+	// cluster may still be serving.
 	Unknown State = "UNKNOWN"
 	// Restoring means that a restore or disaster recovery is in progress.
 	Restoring State = "RESTORING"
@@ -113,6 +115,18 @@ type Cluster struct {
 	Unmanaged *UnmanagedUsers `json:"unmanagedUsers,omitempty"`
 	// Missing is what could not be read and would be shown here.
 	Missing []Gap `json:"missing,omitempty"`
+
+	// UID tells a recreated cluster from the former one.
+	UID types.UID `json:"-"`
+	// Edited reports whether the cluster looks calm only because the status is that of an earlier spec.
+	Edited bool `json:"-"`
+	// BackupUnchecked says why the state of the backups is unknown; empty if it is known.
+	BackupUnchecked string `json:"-"`
+
+	// undated reports whether the Message has no time in the status. Since is then that of the State alone.
+	undated bool
+	// recommendation is what the operator recommends while the Message is a notice.
+	recommendation string
 }
 
 // Archive is the view of one of the cluster's EtcdArchives.
@@ -176,25 +190,31 @@ func (o Overview) Health() int {
 }
 
 func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
-	c := Cluster{Namespace: obj.Namespace, Name: obj.Name, Missing: k.Unread}
+	c := Cluster{Namespace: obj.Namespace, Name: obj.Name, UID: obj.UID, Missing: k.Unread}
 	c.Version, c.Origin = ptr.Deref(obj.Status.Version, ""), ptr.Deref(obj.Status.Origin, "")
 	c.Members = members(k, obj)
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)
 	c.LostVolumes = c.State == Hibernated && reasons.ReportsLostData(obj.Status.Waits)
 	c.OldVolumes = oldVolumes(k, obj, c.Members)
-	c.Rejected = ongoing(k.Rejections, k.Time)
+	c.Rejected = ongoing(withoutBackupPods(k), k.Time)
 	c.discountArchivers(k)
 	c.setBusy()
-	c.Summary, c.Connection = c.whoServes(obj), connectionOf(obj, c.State)
+	c.Summary, c.Connection = c.whoServes(obj)+c.scalingTarget(obj), connectionOf(obj, c.State)
 	if c.State == TakingOver {
 		// Members that are not meant to run yet are not unhealthy.
 		c.Members = slices.DeleteFunc(c.Members, func(m Member) bool { return m.Node == "" })
 	}
 	c.Notes = notes(obj, c.Message)
+	if c.recommendation != "" {
+		c.Notes = append(c.Notes, c.recommendation)
+	}
 	c.Archives = archives(k, obj)
 	c.Authentication, c.Users = permissions.HasAuthentication(obj), usersOf(k, obj)
 	c.setOtherUsers(obj)
+	if c.Advice == nothingToDo && c.RefusedText() != "" {
+		c.Advice = NothingUrgent
+	}
 	c.setProtection(k, obj)
 	c.Recent = recent(k, obj)
 	return c

@@ -18,6 +18,7 @@ const (
 	GroupAttention
 	GroupPaused
 	GroupStarting
+	GroupEdited
 	GroupWorking
 	GroupDeleting
 	GroupServing
@@ -33,6 +34,7 @@ var groups = [...]struct{ title, one, many string }{
 	GroupAttention:   {"Needs attention", "needs attention", "need attention"},
 	GroupPaused:      {"Paused", "is paused", "are paused"},
 	GroupStarting:    {"Starting", "is starting", "are starting"},
+	GroupEdited:      {"Change not processed yet", "has an unprocessed change", "have an unprocessed change"},
 	GroupWorking:     {"Updating or waiting", "is being updated or waiting", "are being updated or waiting"},
 	GroupDeleting:    {"Being deleted", "is being deleted", "are being deleted"},
 	GroupServing:     {"Serving", "is serving", "are serving"},
@@ -47,7 +49,7 @@ func (c Cluster) Group() Group {
 	switch {
 	case c.Act:
 		return GroupAct
-	case !c.State.Serves() && !slices.Contains([]State{Starting, Deleting, Hibernated}, c.State):
+	case c.Outage():
 		return GroupUnavailable
 	case c.State == Degraded, c.MayFail():
 		return GroupDegraded
@@ -55,6 +57,8 @@ func (c Cluster) Group() Group {
 		return GroupBackup
 	case c.NeedsAttention():
 		return GroupAttention
+	case c.Edited:
+		return GroupEdited
 	}
 	if g, own := groupOfState[c.State]; own {
 		return g
@@ -64,26 +68,35 @@ func (c Cluster) Group() Group {
 
 var groupOfState = map[State]Group{
 	Paused: GroupPaused, Starting: GroupStarting, Deleting: GroupDeleting, Serving: GroupServing,
-	Hibernated: GroupHibernated,
+	Hibernated: GroupHibernated, TakingOver: GroupStarting,
 }
 
-// summary is the headline for the clusters, which are sorted by their groups.
-func summary(clusters []Cluster) string {
-	if len(clusters) == 0 {
-		return "No etcd clusters found."
-	}
+// setSummary sets the headline for the clusters, which are sorted by their groups.
+func (o *Overview) setSummary() {
 	var parts []string
 	for g, words := range groups {
-		parts = append(parts, count(clusters, words.one, words.many, func(c Cluster) bool { return c.Group() == Group(g) }))
+		inGroup := func(c Cluster) bool { return c.Group() == Group(g) }
+		parts = append(parts, count(o.Clusters, words.one, words.many, inGroup))
 	}
-	switch text := sentence(parts...); {
-	case clusters[0].Group() < GroupWorking:
-		return text
-	case slices.ContainsFunc(clusters, func(c Cluster) bool { return c.Advice == NothingUrgent }):
-		return "Nothing urgent: " + text
+	unchecked := slices.ContainsFunc(o.Clusters, func(c Cluster) bool { return c.BackupUnchecked != "" })
+	switch {
+	case len(o.Clusters) == 0 && o.namespace == "":
+		parts = []string{"No etcd clusters found"}
+	case len(o.Clusters) == 0:
+		parts = []string{"No etcd clusters found in " + o.Scope()}
+	case o.Clusters[0].Group() < GroupWorking:
+		if unchecked {
+			parts = append(parts, backupsUnchecked)
+		}
+	case unchecked:
+		o.Verdict = "Backups could not be checked"
+	case slices.ContainsFunc(o.Clusters, func(c Cluster) bool { return c.Advice == NothingUrgent }):
+		o.Verdict = "Nothing urgent"
 	default:
-		return "Nothing to do: " + text
+		o.Verdict = "Nothing to do"
 	}
+	o.Counts = sentence(parts...)
+	o.Summary = strings.TrimPrefix(o.Verdict+": "+o.Counts, ": ")
 }
 
 // count says how many of the clusters match; empty if none does.

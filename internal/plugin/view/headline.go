@@ -40,7 +40,10 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		if explains(progressing, available) {
 			c.setCause(progressing)
 		}
-	case progressing.Reason != v1alpha1.ReasonAsSpecified || since.Status != metav1.ConditionTrue:
+	case since.Status != metav1.ConditionTrue:
+		c.setCause(progressing)
+	case progressing.Reason != v1alpha1.ReasonAsSpecified: // work in the background, which leaves Ready as it is
+		since = progressing
 		c.setCause(progressing)
 	case c.State == Degraded: // and Ready, so Progressing does not say why
 		since = conditions[v1alpha1.ConditionDegraded]
@@ -51,9 +54,7 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		c.Reason, c.Message, c.Advice = w.Reason, w.Message, notYet
 		since.LastTransitionTime = ptr.Deref(w.Since, metav1.Time{})
 	case progressing.Message != since.Message:
-		c.setCause(progressing)
-		c.Advice = NothingUrgent
-		since.LastTransitionTime = noticeSince(obj.Status.Waits, c.Message, since.LastTransitionTime)
+		since.LastTransitionTime = ptr.Deref(c.setRemark(progressing, obj.Status.Waits), since.LastTransitionTime)
 	}
 	if !since.LastTransitionTime.IsZero() && c.State != Paused { // no condition changes its status for a pause
 		c.Since = ptr.To(since.LastTransitionTime.Time)
@@ -65,6 +66,7 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	if quiet, silent := silentSince(k, obj); silent {
 		c.unwatch(k, quiet)
 	}
+	c.undated = c.undated && !c.Act
 	if !c.Act {
 		c.Until = nextDeadline(obj.Status.Waits, k.Time)
 		c.forewarn(obj.Status.Waits, k.Time)
@@ -74,14 +76,30 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	}
 }
 
-// noticeSince is when the notice began that the message repeats, if it repeats one.
-func noticeSince(waits []v1alpha1.Wait, message string, otherwise metav1.Time) metav1.Time {
-	for _, w := range waits {
-		if reasons.IsNotice(w) && strings.Contains(strings.ToLower(message), strings.ToLower(w.Message)) {
-			return ptr.Deref(w.Since, otherwise)
-		}
+// setRemark shows what the operator says about a cluster at rest, and returns when that began. The newest notice leads.
+// A recommendation is only in Progressing, which does not change its time for it.
+func (c *Cluster) setRemark(progressing metav1.Condition, waits []v1alpha1.Wait) *metav1.Time {
+	c.setCause(progressing)
+	c.Advice = NothingUrgent
+	notices := slices.DeleteFunc(slices.Clone(waits), func(w v1alpha1.Wait) bool {
+		return !reasons.IsNotice(w) || w.Since == nil
+	})
+	if len(notices) == 0 {
+		c.undated = true
+		return nil
 	}
-	return otherwise
+	newest := slices.MaxFunc(notices, func(a, b v1alpha1.Wait) int { return a.Since.Compare(b.Since.Time) })
+	c.Message, c.recommendation = newest.Message, withoutRepeats(progressing.Message, notices)
+	return newest.Since
+}
+
+// withoutRepeats leaves out the sentences of a message that the waits also have.
+func withoutRepeats(message string, waits []v1alpha1.Wait) string {
+	return strings.Join(slices.DeleteFunc(strings.Split(message, ". "), func(sentence string) bool {
+		return slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool {
+			return strings.Contains(strings.ToLower(w.Message), strings.ToLower(sentence))
+		})
+	}), ". ")
 }
 
 // outageBegan is when a cluster that is down stopped serving. After a hibernation, Available has been False since that
@@ -175,6 +193,7 @@ func (c *Cluster) setAction(obj *v1alpha1.EtcdCluster, conditions map[string]met
 	switch action := conditions[v1alpha1.ConditionActionRequired]; {
 	case ptr.Deref(obj.Status.ObservedGeneration, 0) < obj.Generation:
 		c.Advice = "wait for the operator to process the latest change"
+		c.Edited = c.AtRest() || c.State == Working || c.State == Waiting
 	case action.Status == metav1.ConditionTrue:
 		c.callFor(obj.Status.Waits, action)
 	}
@@ -230,6 +249,9 @@ func (c *Cluster) unwatch(k Known, since time.Time) {
 	switch {
 	case c.State == Hibernated:
 		c.Message = "the operator is not responding, so the cluster cannot be woken"
+	case c.Quorum.unknown:
+		c.State, c.DownSince = Unknown, nil
+		c.Message = "the operator is not responding. The Pods could not be read, so etcd may or may not be serving"
 	case c.Quorum.Healthy < c.Quorum.Required || c.Quorum.Voters == 0:
 		c.State, c.Message = Down, "the operator is not responding, so no member is started or repaired"
 	default:

@@ -65,6 +65,21 @@ type Member struct {
 	DiskStalled bool `json:"diskStalled,omitempty"`
 
 	progress Progress
+	// podUnread and zoneUnread report whether an empty Started or Zone says nothing.
+	podUnread, zoneUnread bool
+}
+
+// Uptime is how long etcd has run. It is empty if etcd does not run, or if that is not known: the Pod of a node that is
+// down keeps its last status.
+func (m Member) Uptime(now time.Time) (text string, known bool) {
+	switch {
+	case m.podUnread, m.NodeReady != nil && !*m.NodeReady:
+		return "", false
+	case m.Started == nil:
+		return "", true
+	default:
+		return Age(now.Sub(*m.Started)), true
+	}
 }
 
 // Standing is the member's health as displayed. A slow member counts for the quorum, but is not called healthy.
@@ -149,10 +164,12 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 		}
 		pod := pods[st.Name]
 		delete(pods, st.Name)
+		m.podUnread = pod == nil && k.lacks(UnreadPods)
 		if leaves(k, obj, m.Volume, pod) {
 			m.Role = RoleLeaving
 		}
-		if st.Role == v1alpha1.RoleVoter && obj.Status.Leader == nil && m.Volume == "" && m.Version == "" && pod == nil {
+		gone := m.Volume == "" && m.Version == "" && pod == nil && !m.podUnread
+		if st.Role == v1alpha1.RoleVoter && obj.Status.Leader == nil && gone {
 			m.Role = RoleLost
 		}
 		if silent {
@@ -258,12 +275,15 @@ func podsOf(k Known, obj *v1alpha1.EtcdCluster) map[string]*corev1.Pod {
 
 // judgeByPod uses Pod readiness when the status is stale or missing. The leader may have changed since.
 func (m *Member) judgeByPod(pod *corev1.Pod) {
-	m.Health, m.Message = v1alpha1.HealthUnhealthy, "its Pod is not ready"
-	if pod == nil {
-		m.Message = "it has no Pod"
-	}
-	if pod != nil && reasons.PodReady(pod) {
+	switch {
+	case m.podUnread:
+		m.Health, m.Message = v1alpha1.HealthUnknown, ""
+	case pod == nil:
+		m.Health, m.Message = v1alpha1.HealthUnhealthy, "it has no Pod"
+	case reasons.PodReady(pod):
 		m.Health, m.Message = v1alpha1.HealthHealthy, ""
+	default:
+		m.Health, m.Message = v1alpha1.HealthUnhealthy, "its Pod is not ready"
 	}
 	if m.Role == RoleLeader {
 		m.Role = RoleVoter
@@ -293,6 +313,7 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 			m.Zone = cmp.Or(k.Nodes[i].Labels[corev1.LabelTopologyZone], m.Zone)
 		}
 	}
+	m.zoneUnread = m.Node != "" && m.NodeReady == nil && (m.podUnread || k.lacks(UnreadNodes))
 	for _, pvc := range k.PVCs {
 		if size, known := pvc.Status.Capacity[corev1.ResourceStorage]; known &&
 			pvc.Namespace == obj.Namespace && pvc.Name == m.Volume {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -44,10 +44,15 @@ func notes(obj *v1alpha1.EtcdCluster, headline string) []string {
 			ptr.Deref(tls.ClientSecret, "")))
 	}
 	for _, w := range obj.Status.Waits {
-		shown := w.Action == nil && strings.Contains(strings.ToLower(headline), strings.ToLower(w.Message))
-		if reasons.IsNotice(w) && !shown {
-			list = append(list, reasons.Join(waitText(w), ptr.Deref(w.Action, "")))
+		leads := w.Message == headline
+		if !reasons.IsNotice(w) || (leads && w.Action == nil) {
+			continue
 		}
+		note := reasons.Join(waitText(w), ptr.Deref(w.Action, ""))
+		if !leads && w.Since != nil {
+			note = "since " + w.Since.UTC().Format(time.RFC3339) + ": " + note
+		}
+		list = append(list, note)
 	}
 	return append(list, TakeoverNotes(obj)...)
 }
@@ -81,6 +86,9 @@ func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 		})
 		if action != nil && action.Status == metav1.ConditionTrue && !repeated {
 			shown.OK, shown.Starting, shown.Act, shown.Message = false, false, true, action.Message
+		}
+		if _, stale := silentSince(k, obj); stale && archiving != nil {
+			shown.Message = "last reported: " + shown.Message
 		}
 		list = append(list, shown)
 	}

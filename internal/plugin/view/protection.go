@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,8 +23,8 @@ const (
 	BackupUnknown  Backup = "unknown"
 )
 
-// UnreadArchives is the Gap.What of EtcdArchives.
-const UnreadArchives = "archives"
+// backupsUnchecked replaces the advice that there is nothing to do.
+const backupsUnchecked = "backups could not be checked"
 
 const (
 	noteNoBackup = "no backup: the cluster has no EtcdArchive, so its data exists only on the members"
@@ -43,6 +44,13 @@ func (c *Cluster) setProtection(k Known, obj *v1alpha1.EtcdCluster) {
 	if c.Open {
 		c.remind(noteOpen)
 	}
+	if c.Backup == BackupUnknown {
+		why, _ := k.whyUnread(UnreadArchives)
+		c.BackupUnchecked = cmp.Or(why, "the operator is not responding, so their status may be out of date")
+		if c.Advice == nothingToDo || c.Advice == NothingUrgent {
+			c.Advice = backupsUnchecked
+		}
+	}
 }
 
 func (c *Cluster) remind(note string) {
@@ -55,7 +63,7 @@ func (c *Cluster) remind(note string) {
 func (c *Cluster) backup(k Known, obj *v1alpha1.EtcdCluster) Backup {
 	_, isStale := silentSince(k, obj)
 	switch {
-	case slices.ContainsFunc(k.Unread, func(gap Gap) bool { return gap.What == UnreadArchives }):
+	case k.lacks(UnreadArchives):
 		return BackupUnknown
 	case len(c.Archives) == 0:
 		return BackupNone

@@ -19,6 +19,17 @@ type Quorum struct {
 	Tolerance int32 `json:"tolerance"`
 	// Majority is the node or zone that holds a majority of the voters, such as "node a"; empty if none does.
 	Majority string `json:"majority,omitempty"`
+
+	// unknown reports whether neither the operator nor the Pods say how many are healthy.
+	unknown bool
+}
+
+// Count is the healthy voters out of all, as in "2/3".
+func (q Quorum) Count() string {
+	if q.unknown {
+		return fmt.Sprintf("%s/%d", unknown, q.Voters)
+	}
+	return fmt.Sprintf("%d/%d", q.Healthy, q.Voters)
 }
 
 // quorumOf returns the operator's counts or, if the operator is down, counts based on Pod readiness.
@@ -34,7 +45,7 @@ func quorumOf(k Known, obj *v1alpha1.EtcdCluster, members []Member) Quorum {
 	if _, silent := silentSince(k, obj); !silent {
 		return q
 	}
-	q.Healthy = 0
+	q.Healthy, q.unknown = 0, q.Voters > 0 && k.lacks(UnreadPods)
 	for _, m := range members {
 		if m.Role != RoleLearner && m.Health == v1alpha1.HealthHealthy {
 			q.Healthy++
@@ -73,6 +84,8 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 		return "no member has started yet"
 	case conditionsOf(obj)[v1alpha1.ConditionAvailable].Reason == v1alpha1.ReasonWrongClusterID:
 		return "the members have another cluster's data, and may be serving it"
+	case q.unknown:
+		return "the members' health is unknown"
 	case c.State == Unknown:
 		return fmt.Sprintf("the operator can reach %d of %d members", q.Healthy, q.Voters)
 	case c.MayFail():
@@ -98,6 +111,16 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 	default:
 		return fmt.Sprintf("all %d healthy, can tolerate %d down", q.Voters, q.Tolerance)
 	}
+}
+
+// scalingTarget continues the summary of a cluster that is being scaled; empty for any other.
+func (c *Cluster) scalingTarget(obj *v1alpha1.EtcdCluster) string {
+	reason := conditionsOf(obj)[v1alpha1.ConditionProgressing].Reason
+	scales := reason == v1alpha1.ReasonScalingUp || reason == v1alpha1.ReasonScalingDown
+	if !scales || obj.Spec.Replicas == nil || c.Act {
+		return ""
+	}
+	return fmt.Sprintf("; scaling to %d", *obj.Spec.Replicas)
 }
 
 // MayFail reports whether too few voters are healthy, although etcd has just answered the operator's read. Without the

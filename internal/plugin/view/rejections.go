@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 )
 
 const (
@@ -60,6 +62,17 @@ func (r Rejection) Fix() string {
 		}
 	}
 	return ""
+}
+
+// withoutBackupPods leaves out the rejections of the cluster's own backup Pods. They have the former certificate for a
+// moment after a recovery. If that lasts, their EtcdArchive reports it.
+func withoutBackupPods(k Known) []Rejection {
+	return slices.DeleteFunc(slices.Clone(k.Rejections), func(r Rejection) bool {
+		return slices.ContainsFunc(k.BackupPods, func(pod corev1.Pod) bool {
+			ownsAddress := pod.Status.Phase == corev1.PodRunning && !pod.Spec.HostNetwork
+			return ownsAddress && slices.Contains(pod.Status.PodIPs, corev1.PodIP{IP: r.Address})
+		})
+	})
 }
 
 // ongoing are the rejections of clients that may still be trying. A single attempt is not worth a warning.

@@ -68,10 +68,26 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 		}
 		c.Message = ""
 	}
+	if (c.Message == "" || c.undated) && c.when(now) != "" {
+		b.WriteString(strings.TrimRight(lead, " ") + "\n")
+		lead = "  "
+	}
 	if c.Message != "" {
 		fold(b, lead, c.Message, now, width)
-	} else if c.when(now) != "" {
-		b.WriteString(strings.TrimRight(lead, " ") + "\n")
+	}
+	c.writeConcerns(b, now, width)
+	if !c.Act {
+		fold(b, "  ", c.todo(), now, width)
+	}
+	if c.IfItLasts != "" {
+		fold(b, "  IF THIS LASTS: ", c.IfItLasts, now, width)
+	}
+}
+
+// writeConcerns writes the problems of backups and clients.
+func (c Cluster) writeConcerns(b *strings.Builder, now time.Time, width int) {
+	if c.BackupUnchecked != "" && c.todo() != backupsUnchecked {
+		fold(b, "  BACKUP: ", "could not be checked: "+c.BackupUnchecked, now, width)
 	}
 	for _, a := range c.FailingArchives() {
 		fold(b, "  BACKUP: ", a.Name+": "+a.Message, now, width)
@@ -79,17 +95,14 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	if withdrawn := c.WithdrawnText(); withdrawn != "" {
 		fold(b, "  ACCESS: ", withdrawn, now, width)
 	}
+	if refused := c.RefusedText(); refused != "" {
+		fold(b, "  ACCESS: ", refused, now, width)
+	}
 	if rejected := c.RejectedText(now); rejected != "" {
 		fold(b, "  REJECTED: ", rejected, now, width)
 	}
 	for _, busy := range c.Busy {
 		fold(b, "  BUSY: ", busy, now, width)
-	}
-	if !c.Act {
-		fold(b, "  ", c.todo(), now, width)
-	}
-	if c.IfItLasts != "" {
-		fold(b, "  IF THIS LASTS: ", c.IfItLasts, now, width)
 	}
 }
 
@@ -107,7 +120,7 @@ func (c Cluster) when(now time.Time) string {
 
 // todo is the advice when the cluster itself needs no action.
 func (c Cluster) todo() string {
-	calm := c.Advice == nothingToDo || c.Advice == NothingUrgent
+	calm := c.Advice == nothingToDo || c.Advice == NothingUrgent || c.Advice == backupsUnchecked
 	switch {
 	case !c.State.Serves() && c.State != Hibernated && calm:
 		return notYet
@@ -117,6 +130,8 @@ func (c Cluster) todo() string {
 		return "backups are not up to date, but " + notYet
 	case calm && c.WithdrawnText() != "":
 		return "see below why, and how to end that access"
+	case calm && c.RefusesOwnUser():
+		return "a user needs attention"
 	case c.Advice == nothingToDo && slices.ContainsFunc(c.Archives, func(a Archive) bool { return a.Starting }):
 		return "backups are starting, and " + notYet
 	default:
@@ -145,7 +160,7 @@ func (c Cluster) writeMembers(b *strings.Builder, now time.Time, width int) {
 }
 
 func (m Member) row(now time.Time) []string {
-	node, db, behind, certificate, up := cmp.Or(m.Node, "-"), unknown, unknown, unknown, "-"
+	node, db, behind, certificate, up := cmp.Or(m.Node, "-"), unknown, unknown, unknown, unknown
 	if m.NodeReady != nil && !*m.NodeReady {
 		node += " (not ready)"
 	}
@@ -158,11 +173,15 @@ func (m Member) row(now time.Time) []string {
 	if m.CertificateEnds != nil {
 		certificate = Age(m.CertificateEnds.Sub(now))
 	}
-	if m.Started != nil {
-		up = Age(now.Sub(*m.Started))
+	if text, known := m.Uptime(now); known {
+		up = cmp.Or(text, "-")
+	}
+	zone := "-"
+	if m.zoneUnread {
+		zone = unknown
 	}
 	return []string{
-		m.Name, string(m.Role), m.Standing(), node, cmp.Or(m.Zone, "-"), db, behind, certificate, up,
+		m.Name, string(m.Role), m.Standing(), node, cmp.Or(m.Zone, zone), db, behind, certificate, up,
 		cmp.Or(m.Version, unknown),
 	}
 }
@@ -217,7 +236,7 @@ func (o Overview) Text(width int) string {
 	}
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	if len(o.Clusters) > 0 {
-		b.WriteString("\n")
+		b.WriteString("\nClusters in " + o.Scope() + ":\n")
 		fmt.Fprintln(table, "  NAMESPACE\tNAME\tSTATE\tHEALTHY\tETCD\tBACKUP\tSINCE\tMESSAGE")
 	}
 	for _, c := range o.Clusters {
@@ -236,17 +255,17 @@ func (o Overview) Text(width int) string {
 // row is the cluster's line in the list.
 func (c Cluster) row(now time.Time) []string {
 	mark, since, message := "  ", "-", cmp.Or(c.Cause(now), c.Summary)
-	if c.NeedsAttention() {
+	if c.Urgent() || c.NeedsAttention() {
 		mark = "! "
 	}
 	if at := c.CauseSince(); at != nil {
 		since = Moment(*at, now)
 	}
-	if c.Open && c.Group() >= GroupWorking {
+	if c.Open {
 		message = "open to anyone; " + message
 	}
 	return []string{
-		mark + c.Namespace, c.Name, string(c.State), fmt.Sprintf("%d/%d", c.Quorum.Healthy, c.Quorum.Voters),
+		mark + c.Namespace, c.Name, string(c.State), c.Quorum.Count(),
 		cmp.Or(c.Version, unknown), string(c.Backup), since, Clean(Local(message, now)),
 	}
 }

@@ -27,6 +27,8 @@ type Known struct {
 	PVCs   []corev1.PersistentVolumeClaim
 	Nodes  []corev1.Node
 	Events []corev1.Event
+	// BackupPods are the Pods of the cluster's EtcdArchives. Like Rejections, they are read only for a single cluster.
+	BackupPods []corev1.Pod
 	// Answers are the members' own metrics.
 	Answers []Answer
 	// Rejections are from the members' logs, which are read only for a single cluster.
@@ -78,6 +80,28 @@ type Gap struct {
 	Why  string `json:"why"`
 }
 
+// The values of Gap.What on which a view depends.
+const (
+	UnreadArchives = "archives"
+	UnreadPods     = "Pods"
+	UnreadNodes    = "nodes"
+)
+
+// whyUnread says why something could not be read, and reports whether that is so.
+func (k Known) whyUnread(what string) (string, bool) {
+	for _, gap := range k.Unread {
+		if gap.What == what {
+			return gap.Why, true
+		}
+	}
+	return "", false
+}
+
+func (k Known) lacks(what string) bool {
+	_, unread := k.whyUnread(what)
+	return unread
+}
+
 // NotInLists says what a list leaves out, because reading it from every member would be slow.
 const NotInLists = "Rejected clients and load are checked only in the view of one cluster."
 
@@ -90,7 +114,19 @@ type Overview struct {
 	Clusters    []Cluster `json:"clusters"`
 	Missing     []Gap     `json:"missing,omitempty"`
 
+	// Verdict and Counts are the two parts of the Summary. There is no Verdict if the Counts begin with a problem.
+	Verdict string `json:"-"`
+	Counts  string `json:"-"`
+
 	namespace string
+}
+
+// Scope says where the clusters were read from.
+func (o Overview) Scope() string {
+	if o.namespace == "" {
+		return "all namespaces"
+	}
+	return "namespace " + o.namespace
 }
 
 // Build builds the view of all clusters.
@@ -103,9 +139,7 @@ func Build(k Known) Overview {
 		return cmp.Or(cmp.Compare(a.Group(), b.Group()), slices.Index(order, a.State)-slices.Index(order, b.State),
 			strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
 	})
-	o.Summary, o.Unprotected = summary(o.Clusters), unprotected(o.Clusters)
-	if len(o.Clusters) == 0 && k.Namespace != "" {
-		o.Summary = "No etcd clusters found in namespace " + k.Namespace + "."
-	}
+	o.setSummary()
+	o.Unprotected = unprotected(o.Clusters)
 	return o
 }

@@ -92,7 +92,7 @@ func TestOverview_MarksAndExplainsABackupProblem(t *testing.T) {
 	k := viewtest.In("archived")
 	k.Clusters = append(viewtest.Many(1).Clusters, k.Clusters...)
 	k.Clusters[0].Namespace = "a"
-	first := strings.Split(view.Build(*k).Text(0), "\n")[4]
+	first := strings.Split(view.Build(*k).Text(0), "\n")[5]
 	if !strings.HasPrefix(first, "! shop") || !strings.Contains(first, "the bucket backups does not exist") {
 		t.Errorf("the first row is %q, want the marked cluster with the cause", first)
 	}

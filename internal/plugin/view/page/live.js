@@ -21,14 +21,23 @@ function update(was, is) {
   [...was.childNodes].forEach((child, i) => update(child, children[i]));
 }
 
+// Returns a function that focuses the same link or event again, wherever an update has moved it.
+function rememberFocus() {
+  const active = document.activeElement, anchor = active.closest("[id]");
+  if (!anchor || active.id === "main") return () => {};
+  const stops = (within) => (within ? [within, ...within.querySelectorAll("a, summary")] : []);
+  const { id } = anchor, index = stops(anchor).indexOf(active);
+  return () => stops(document.getElementById(id))[index]?.focus({ preventScroll: true });
+}
+
 function show(html) {
-  const focused = document.activeElement.id;
+  const restoreFocus = rememberFocus();
   const next = new DOMParser().parseFromString(html, "text/html").querySelector("main");
   document.title = next.dataset.title;
   for (const { id } of document.querySelectorAll("details[open]")) next.querySelector(`#${id}`)?.setAttribute("open", "");
   update(document.querySelector("main"), next);
   showPointed();
-  if (focused && document.activeElement.id !== focused) document.getElementById(focused)?.focus({ preventScroll: true });
+  restoreFocus();
 }
 
 // All plots show the sample that is nearest to the pointer, so that they can be compared.

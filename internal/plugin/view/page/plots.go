@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -22,19 +24,22 @@ const (
 type Sample struct {
 	Time  time.Time
 	Loads map[string]view.Load
+
+	cluster types.UID
 }
 
-// Recorded returns the history with the page's current load added, and without what is too old to be plotted.
+// Recorded returns the history with the page's current load added, and without what is too old to be plotted or
+// belongs to a former cluster of that name.
 func (p Page) Recorded(history []Sample) []Sample {
 	c, now := p.Cluster(), p.Overview.Time
 	if c == nil || (len(history) > 0 && !now.After(history[len(history)-1].Time)) {
 		return history
 	}
-	sample := Sample{Time: now, Loads: map[string]view.Load{}}
+	sample := Sample{Time: now, Loads: map[string]view.Load{}, cluster: c.UID}
 	for _, m := range c.Measured() {
 		sample.Loads[m.Name] = *m.Load
 	}
-	old := func(s Sample) bool { return now.Sub(s.Time) > plotted }
+	old := func(s Sample) bool { return now.Sub(s.Time) > plotted || s.cluster != c.UID }
 	return slices.DeleteFunc(append(slices.Clone(history), sample), old)
 }
 
