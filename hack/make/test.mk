@@ -257,12 +257,20 @@ e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-policies deploy #- R
 		QUORATE_HELM=$(HELM) QUORATE_HELM3=$(HELM3) $(TESTCOUNT) -v -out bin/counts/e2e-sources.json -- \
 		-tags=e2e,sources,argocd -count=1 -timeout 40m -parallel 1 -run=^TestSources $(ARGS) ./test/e2e
 
-.PHONY: browser
-browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); screenshots go to bin/pictures
+.PHONY: chromium
+chromium:
 	command -v chromium >/dev/null || $(APT_INSTALL) chromium fonts-inter fonts-noto-core fonts-ipafont-gothic
+
+.PHONY: browser
+browser: chromium kube-up deploy ## Test `kubectl quorate ui` in Chromium, also with a node and the operator down; screenshots go to bin/pictures
+	@$(COMPILE) "the kubectl plugin" -o bin/e2e-plugin/ ./cmd/kubectl-quorate
+	go -C hack/tools/browser test -mod=mod -tags=e2e -count=1 -timeout 30m -v $(ARGS) .
+
+.PHONY: browser-fixtures
+browser-fixtures: chromium #- Run only the tests of `make browser` that need no Kubernetes
 	go -C hack/tools/browser test -mod=mod -count=1 -v $(ARGS) .
 
 .PHONY: readme
 readme: #- Regenerate the README's screenshot
-	$(MAKE) --no-print-directory browser ARGS=-run=Readme
+	$(MAKE) --no-print-directory browser-fixtures ARGS=-run=Readme
 	cp bin/pictures/readme.png docs/images/ui.png

@@ -42,6 +42,10 @@ var scenes = []struct {
 	{"scaling-down", "shop/demo", viewtest.In("scaling-down")},
 	{"other-scripts", "shop/demo", viewtest.In("other-scripts")},
 	{"few-rights", "shop/demo", viewtest.In("few-rights")},
+	{"clusters-only", "shop/demo", viewtest.In("clusters-only")},
+	{"operator-gone", "shop/demo", viewtest.In("operator-gone")},
+	{"refused-user", "shop/demo", viewtest.In("refused-user")},
+	{"withdrawal", "shop/demo", viewtest.In("withdrawal")},
 	{"busy", "shop/demo", viewtest.In("busy")},
 	{"slow-member", "shop/demo", viewtest.In("slow-member")},
 	{"rejected-client", "shop/demo", viewtest.In("rejected-client")},
@@ -55,14 +59,19 @@ func browse(t *testing.T, known *view.Known) (*world, context.Context, string) {
 	w := &world{known: known}
 	address, end := w.serve()
 	t.Cleanup(end)
+	return w, startBrowser(t), address
+}
+
+func startBrowser(t *testing.T) context.Context {
+	t.Helper()
 	ctx, stop, err := open(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(stop)
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Minute)
 	t.Cleanup(cancel)
-	return w, ctx, address
+	return ctx
 }
 
 func run(ctx context.Context, t *testing.T, steps ...chromedp.Action[chromedp.Void]) {
@@ -164,6 +173,31 @@ func TestPage_LiveUpdates(t *testing.T) {
 	keep(ctx, t, "live-lost")
 	w.set(viewtest.In("serving"))
 	run(ctx, t, says("Nothing to do"))
+}
+
+func TestPage_NewEventLeavesTheFocus(t *testing.T) {
+	w, ctx, address := browse(t, viewtest.In("out-of-memory"))
+	run(ctx, t, chromedp.Navigate(address+"shop/demo"), chromedp.Focus(chromedp.CSS("summary")))
+	const text = `document.activeElement.nodeName + ": " + document.activeElement.innerText`
+	before := ask(ctx, t, chromedp.Evaluate[string](text))
+	k := viewtest.In("out-of-memory")
+	event := k.Events[0]
+	event.Message, event.EventTime.Time = "A newer event. It can be opened too", k.Time
+	k.Events = append(k.Events, event)
+	w.set(k)
+	run(ctx, t, says("A newer event"))
+	if after := ask(ctx, t, chromedp.Evaluate[string](text)); after != before || !strings.HasPrefix(after, "SUMMARY") {
+		t.Errorf("the focus went from %.80q to %.80q", before, after)
+	}
+}
+
+func TestPage_ReconnectingTabKeepsTheLastKnownState(t *testing.T) {
+	w, ctx, address := browse(t, viewtest.In("node-away"))
+	run(ctx, t, chromedp.Navigate(address+"shop/demo"), says("node-b is not ready"))
+	ask(ctx, t, chromedp.Evaluate[bool]("pause(), true")) // as a hidden tab does
+	w.set(nil)
+	ask(ctx, t, chromedp.Evaluate[bool]("listen(), true"))
+	run(ctx, t, says("connection refused"), says("This is the last known state"), says("node-b is not ready"))
 }
 
 func TestPage_PlotsLoadWhileOpen(t *testing.T) {
