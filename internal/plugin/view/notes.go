@@ -44,12 +44,11 @@ func notes(obj *v1alpha1.EtcdCluster, headline string) []string {
 			ptr.Deref(tls.ClientSecret, "")))
 	}
 	for _, w := range obj.Status.Waits {
-		leads := w.Message == headline
-		if !reasons.IsNotice(w) || (leads && w.Action == nil) {
+		if !reasons.IsNotice(w) || (w.Message == headline && w.Action == nil) {
 			continue
 		}
 		note := reasons.Join(waitText(w), ptr.Deref(w.Action, ""))
-		if !leads && w.Since != nil {
+		if w.Since != nil {
 			note = "since " + w.Since.UTC().Format(time.RFC3339) + ": " + note
 		}
 		list = append(list, note)
