@@ -33,7 +33,7 @@ func TestWriteLeases_LateTTLReplacesOnlyPlaceholder(t *testing.T) {
 	must(base.finishSnapshot())
 	f := &folding{base: from, out: create(to), leases: map[int64]int64{1: 3600, 2: 3600}}
 	f.chosen.leases = map[int64]bool{1: true, 2: true, 3: true}
-	must(f.writeLeases())
+	must(f.writeLeases(t.Context()))
 	must(f.out.finishSnapshot())
 
 	must(datadir.View(to, func(tx *bolt.Tx) error {
@@ -58,7 +58,7 @@ func TestWriteLeases_InOrder(t *testing.T) {
 		f.chosen.leases[id+1] = true
 	}
 	before := f.out.tx.ID()
-	if err := f.writeLeases(); err != nil || f.out.tx.ID() != before {
+	if err := f.writeLeases(t.Context()); err != nil || f.out.tx.ID() != before {
 		t.Errorf("it took %d commits (%v), want none", f.out.tx.ID()-before, err)
 	}
 }
