@@ -55,7 +55,8 @@ func (idx LineageIndex) findHoles(spans []Span) []report.Hole {
 		}
 		holes = append(holes, report.Hole{From: from, To: at, First: before.Last + 1, Last: newest, Open: true})
 	} else if source := idx.sourceAt(newest); len(spans) > 0 && !idx.canRestore(newest) { // its users are lost
-		holes = append(holes, report.Hole{From: source.Taken, To: at, First: source.Revision, Last: newest, Open: true})
+		first := max(source.Revision, idx.usersAt(newest).Revision)
+		holes = append(holes, report.Hole{From: source.Taken, To: at, First: first, Last: newest, Open: true})
 	}
 	return holes
 }

@@ -59,7 +59,7 @@ func (l indexedLineage) needsOtherKey(ctx context.Context, keys KeyChecks, n Nam
 		if unavailable != nil {
 			return true, nil //nolint:nilerr // no path is left
 		}
-		locked, err := keys.findLocked(ctx, l.storage, []string{path.Full.Name()})
+		locked, err := keys.findLocked(ctx, l.storage, path.baseNames())
 		if err == nil && len(locked) == 0 {
 			locked, err = keys.findLocked(ctx, l.storage, namesOf(path.Segments))
 		}
