@@ -27,6 +27,12 @@ const long = 2 * time.Minute
 // archived runs an archiver for a server until the returned function stops it.
 func archived(t *testing.T, s *etcdtest.Server, storage store.Store, edits ...func(*Options)) (a *Archiver, end func()) {
 	t.Helper()
+	a = newArchiver(t, s, storage, edits...)
+	return a, running(t, a)
+}
+
+func newArchiver(t *testing.T, s *etcdtest.Server, storage store.Store, edits ...func(*Options)) *Archiver {
+	t.Helper()
 	a, err := New(Options{
 		Client: s.Client(), Metrics: []string{s.URL() + "/metrics"}, Store: storage, Work: t.TempDir(),
 		Interval: 300 * time.Millisecond, Buffer: 1 << 30, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
@@ -38,6 +44,10 @@ func archived(t *testing.T, s *etcdtest.Server, storage store.Store, edits ...fu
 		edit(&a.Options)
 	}
 	a.pollInterval = 100 * time.Millisecond
+	return a
+}
+
+func running(t *testing.T, a *Archiver) (end func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- a.Run(ctx) }()
@@ -50,7 +60,7 @@ func archived(t *testing.T, s *etcdtest.Server, storage store.Store, edits ...fu
 		ended <- nil // end may be called twice
 	}
 	t.Cleanup(end)
-	return a, end
+	return end
 }
 
 // reaches waits until the store has everything up to a revision.

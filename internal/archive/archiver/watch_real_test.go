@@ -74,9 +74,17 @@ func TestArchiver_LargeResponses(t *testing.T) {
 	fill("/long/"+strings.Repeat("k", 1<<20), maxResponse>>20+1, 1)
 	do(clientv3.OpPut("/a", ""), clientv3.OpPut("/b", ""))
 	do(clientv3.OpPut("/c", ""), clientv3.OpDelete("/a"), clientv3.OpPut("/d", ""))
-	a, end = archived(t, source, storage, counted)
+	size := a.size
+	a = newArchiver(t, source, storage, counted)
+	a.size = size // as after a watch that broke off
+	end = running(t, a)
 	stores("a backlog above the limit", puts(t, c, 1), 1, 0)
 	stores("the next write", puts(t, c, 1), 0, 0)
+
+	end()
+	puts(t, c, fewRevisions+8)
+	a, end = archived(t, source, storage, counted)
+	stores("a restart, long after the last stored copy", puts(t, c, 1), 0, 0)
 
 	end()
 	deletion := do(clientv3.OpDelete("/long/", clientv3.WithPrefix()))
