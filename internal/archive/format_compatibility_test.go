@@ -3,6 +3,7 @@ package archive
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,11 +12,13 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	bolt "go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // former lists the keys that etcd 3.6.17 held when release a415592 archived it.
@@ -75,6 +78,47 @@ func TestRestore_ArchiveOfEarlierRelease(t *testing.T) {
 	}
 	if r, err := Survey(t.Context(), store.Within(storage, f.lineage(t, storage)), report.State{}); err != nil || len(r.Holes) > 0 || r.Proof == nil {
 		t.Errorf("Survey = %+v (%v), want a proof and no holes", r, err)
+	}
+}
+
+// In the fixture, etcd told the TTL of revision 2 late, and that of revision 3 never. A restore test built a copy of
+// revision 3, and the users changed before and after it.
+func TestRestore_LeasesAndUsersOfFormat14(t *testing.T) {
+	t.Parallel()
+	storage, err := store.NewDirectory(filepath.Join("testdata", "format14"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	type state struct {
+		Users   []string
+		TTLs    []uint64
+		Unknown int
+	}
+	for revision, want := range map[int64]state{
+		1: {},
+		2: {Users: []string{"first"}, TTLs: []uint64{36000}},
+		3: {Users: []string{"second"}, TTLs: []uint64{36000, fallbackTTL}, Unknown: 1},
+	} {
+		p, err := Find(t.Context(), storage, Target{Revision: revision})
+		if err != nil {
+			t.Fatal(err)
+		}
+		out := filepath.Join(t.TempDir(), "out.db")
+		built, err := Build(t.Context(), storage, p, t.TempDir(), out)
+		got := state{Unknown: built.UnknownTTLs}
+		err = errors.Join(err, datadir.View(out, func(tx *bolt.Tx) error {
+			return errors.Join(tx.Bucket([]byte("authUsers")).ForEach(func(name, _ []byte) error {
+				got.Users = append(got.Users, string(name))
+				return nil
+			}), tx.Bucket([]byte(datadir.LeaseBucket)).ForEach(func(_, record []byte) error {
+				_, seconds := findField(record, leaseTTLField)
+				got.TTLs = append(got.TTLs, seconds)
+				return nil
+			}))
+		}))
+		if diff := cmp.Diff(want, got); err != nil || diff != "" {
+			t.Errorf("revision %d (%v): %s", revision, err, diff)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -39,5 +40,51 @@ func TestTo_CopyWithUsersIsLost(t *testing.T) {
 	}
 	if idx.described = idx.Fulls; !idx.canRestore(4) {
 		t.Error("the advice does not work")
+	}
+}
+
+func TestPathTo_ChangesOfUsers(t *testing.T) {
+	t.Parallel()
+	first := Full{Revision: 1, Authentication: 2, Etcd: "3.7.0", Size: 1, Taken: day(1), Sum: "first"}
+	change := Users{Revision: 3, Authentication: 4, Sum: "change"}
+	folded := func(users uint64) Full {
+		return Full{Revision: 4, Authentication: users, Etcd: "3.7.0", Size: 1, Taken: day(3), Folded: true, SourceTaken: day(1)}
+	}
+	downgraded := Full{Revision: 2, Authentication: 2, Etcd: "3.6.0", Size: 1, Taken: day(2)}
+	for name, tt := range map[string]struct {
+		copies   []Full
+		revision int64
+		base     int64
+		users    Users
+	}{
+		"before the change":                           {[]Full{first}, 2, 1, Users{}},
+		"at the change":                               {[]Full{first}, 3, 1, change},
+		"a restore test absorbed it":                  {[]Full{first, folded(4)}, 5, 4, Users{}},
+		"a restore test missed it":                    {[]Full{first, folded(2)}, 5, 4, change},
+		"a restore test absorbed it, not a downgrade": {[]Full{first, downgraded, folded(4)}, 5, 2, change},
+	} {
+		idx := LineageIndex{Fulls: tt.copies, described: tt.copies, Segments: []Segment{{First: 2, Last: 5}}, users: []Users{change}}
+		if path, err := idx.PathTo(tt.revision); err != nil || path.Full.Revision != tt.base || path.Users != tt.users {
+			t.Errorf("%s: a restore uses the copy of revision %d and %+v (%v)", name, path.Full.Revision, path.Users, err)
+		}
+	}
+}
+
+func TestExpiredUsers_KeepsWhatNoCopyHas(t *testing.T) {
+	t.Parallel()
+	copies := []Full{{Revision: 5, Authentication: 2, Size: 1}}
+	absorbed, replaced := Users{Revision: 4, Authentication: 2, Sum: "a"}, Users{Revision: 5, Authentication: 3, Sum: "b"}
+	needed, later := Users{Revision: 5, Authentication: 4, Sum: "c"}, Users{Revision: 6, Authentication: 5, Sum: "d"}
+	idx := LineageIndex{Fulls: copies, described: copies, users: []Users{absorbed, replaced, needed, later}}
+	if got := idx.expiredUsers(5); !slices.Equal(got, namesOf([]Users{absorbed, replaced})) {
+		t.Errorf("%v would be deleted", got)
+	}
+	idx.Marked = []string{needed.Name()}
+	if got := idx.expiredUsers(5); !slices.Equal(got, []string{absorbed.Name()}) {
+		t.Errorf("while the replacement is damaged, %v would be deleted", got)
+	}
+	idx.users = []Users{needed} // a locked bucket deletes a mark later than its object
+	if !idx.hasExpiredEarlier(absorbed.Name(), 5) || idx.hasExpiredEarlier(needed.Name(), 5) {
+		t.Error("only the mark of a deleted object must expire")
 	}
 }
