@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -21,7 +22,7 @@ const (
 	copyTime = 30 * time.Minute
 )
 
-// fullCopy measures how far the store falls behind while a new role causes a full copy over a slow link.
+// fullCopy measures how far the store falls behind while the archiver replaces a lost full copy over a slow link.
 func fullCopy(ctx context.Context, b *bench) ([]line, error) {
 	ctx, cancel := context.WithTimeout(ctx, copyTime)
 	defer cancel()
@@ -34,20 +35,26 @@ func fullCopy(ctx context.Context, b *bench) ([]line, error) {
 	if err := errors.Join(relay(ctx, &link), w.fill(ctx)); err != nil {
 		return nil, err
 	}
-	archiver, err := w.archiver(ctx, strings.Replace(storeArgument, s3Address, linkAddress, 1))
+	overLink := strings.Replace(storeArgument, s3Address, linkAddress, 1)
+	archiver, err := w.archiver(ctx, overLink)
 	if err != nil {
 		return nil, err
 	}
 	defer archiver.Kill()
-	first, err := w.watchCopy(ctx, 1)
+	first, err := w.watchCopy(ctx)
 	if err != nil {
 		return nil, err
 	}
-	link.Limit(linkRate)
-	if _, err := w.client.RoleAdd(ctx, "reader"); err != nil {
-		return nil, fmt.Errorf("add a role: %w", err)
+	archiver.Kill() // the next one notices the loss at its start
+	if err := w.deleteCopies(); err != nil {
+		return nil, err
 	}
-	c, err := w.watchCopy(ctx, 2)
+	link.Limit(linkRate)
+	if archiver, err = w.archiver(ctx, overLink); err != nil {
+		return nil, err
+	}
+	defer archiver.Kill()
+	c, err := w.watchCopy(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, archiver.Log())
 	}
@@ -59,14 +66,23 @@ func fullCopy(ctx context.Context, b *bench) ([]line, error) {
 	}, nil
 }
 
+// deleteCopies leaves their descriptions.
+func (w *world) deleteCopies() error {
+	copies, err := w.objects(".db.zst")
+	for path := range copies {
+		err = errors.Join(err, os.Remove(path))
+	}
+	return err
+}
+
 // copyRun is the worst that was seen until a full copy was stored.
 type copyRun struct {
 	took, behind time.Duration
 	disk         int64
 }
 
-// watchCopy writes ten times a second, until the store has that many full copies and all that was written before.
-func (w *world) watchCopy(ctx context.Context, copies int) (c copyRun, err error) {
+// watchCopy writes ten times a second, until the store has a full copy and all that was written before.
+func (w *world) watchCopy(ctx context.Context) (c copyRun, err error) {
 	acknowledged, began, last := map[int64]time.Time{}, time.Now(), int64(0)
 	for {
 		r, err := w.client.Put(ctx, "status", object(len(acknowledged)))
@@ -82,7 +98,7 @@ func (w *world) watchCopy(ctx context.Context, copies int) (c copyRun, err error
 			c.behind = max(c.behind, time.Since(at))
 		}
 		c.disk = max(c.disk, diskUsage(filepath.Join(w.dir, "work")))
-		if fulls >= copies && last == 0 {
+		if fulls > 0 && last == 0 {
 			c.took, last = time.Since(began), r.Header.Revision
 		}
 		if last > 0 && stored >= last {
