@@ -73,8 +73,8 @@ func TestPathTo_ChangesOfUsers(t *testing.T) {
 func TestExpiredUsers_KeepsWhatNoCopyHas(t *testing.T) {
 	t.Parallel()
 	copies := []Full{{Revision: 5, Authentication: 2, Size: 1}}
-	absorbed, replaced := Users{Revision: 4, Authentication: 2, Sum: "a"}, Users{Revision: 5, Authentication: 3, Sum: "b"}
-	needed, later := Users{Revision: 5, Authentication: 4, Sum: "c"}, Users{Revision: 6, Authentication: 5, Sum: "d"}
+	absorbed, replaced := Users{Revision: 4, Authentication: 2, Sum: sumOf(nil)}, Users{Revision: 5, Authentication: 3, Sum: "b"}
+	needed, later := Users{Revision: 5, Authentication: 4, Sum: sumOf(nil)}, Users{Revision: 6, Authentication: 5, Sum: "d"}
 	idx := LineageIndex{Fulls: copies, described: copies, users: []Users{absorbed, replaced, needed, later}}
 	if got := idx.expiredUsers(5); !slices.Equal(got, namesOf([]Users{absorbed, replaced})) {
 		t.Errorf("%v would be deleted", got)
