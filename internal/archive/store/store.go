@@ -12,7 +12,8 @@ import (
 // Store holds objects by name. Every object has a unique name and is written once, so concurrent writers are safe and
 // immutable buckets work.
 type Store interface {
-	// Create writes an object atomically. An existing object is left unchanged.
+	// Create writes an object atomically. An existing object is left unchanged. A large object is sent in parts, one
+	// at a time, so that the memory of an upload depends neither on its size nor on the node.
 	Create(ctx context.Context, name string, content io.Reader) error
 	// Open reads an object. It returns fs.ErrNotExist if the object does not exist.
 	Open(ctx context.Context, name string) (io.ReadCloser, error)

@@ -21,7 +21,7 @@ var azureKey = base64.StdEncoding.EncodeToString([]byte("the key of the account"
 func azureServer(t *testing.T) v1alpha1.AzureDestination {
 	t.Helper()
 	address := server(t, "QUORATE_AZURE_SERVER", []string{"AZURITE_ACCOUNTS=shop:" + azureKey}, "--blobHost=HOST",
-		"--blobPort=PORT", "--location=DATA", "--silent", "--disableTelemetry", "--skipApiVersionCheck")
+		"--blobPort=PORT", "--location=DATA", "--silent", "--disableTelemetry")
 	t.Setenv("AZURE_STORAGE_KEY", azureKey)
 	d := v1alpha1.AzureDestination{Account: "shop", Container: "backups", Endpoint: new(address + "/shop")}
 	c, err := openAzure(d, "")

@@ -3,6 +3,7 @@ package driver
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -148,4 +149,44 @@ func TestAzure_UndeletableAndArchivedBlobs(t *testing.T) {
 	if _, err := c.Open(t.Context(), "log/1"); !errors.Is(err, store.ErrUnreadable) {
 		t.Errorf("the error of an object in the archive tier is %v", err)
 	}
+}
+
+// An account answers InvalidHeaderValue to a service version that has not reached its region.
+func TestAzure_AsksForOldVersionAndXML(t *testing.T) {
+	t.Parallel()
+	for key, value := range map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x", "AZURE_STORAGE_KEY": "dGVzdA=="} {
+		secret := keys(storetest.Secret(t, map[string]string{key: value}))
+		c := azureAnswers(t, secret, func(w http.ResponseWriter, r *http.Request) {
+			switch versions := r.Header.Values("X-Ms-Version"); {
+			case !slices.Equal(versions, []string{"2023-11-03"}), strings.Contains(r.Header.Get("Accept"), "arrow"):
+				refusesAzure(w, http.StatusBadRequest, "InvalidHeaderValue")
+			case r.Method == http.MethodPut:
+				w.WriteHeader(http.StatusCreated)
+			default:
+				fmt.Fprint(w, "<EnumerationResults><Blobs/></EnumerationResults>")
+			}
+		})
+		_, err := c.List(t.Context(), "", nil)
+		if err = errors.Join(err, c.Create(t.Context(), "log/1", strings.NewReader("x"))); err != nil {
+			t.Errorf("with %s: %v", key, err)
+		}
+	}
+}
+
+// Azurite runs only on request, and an update of the SDK must not wait for that.
+func TestAzure_SendsOnePart(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body) // the upload reports a broken connection
+		w.WriteHeader(http.StatusCreated)
+	}))
+	t.Cleanup(server.Close)
+	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"}))
+	storetest.SendsOnePart(t, server.URL, partBytes, func(t *testing.T, endpoint string, _ bool) store.Store {
+		c, err := openAzure(v1alpha1.AzureDestination{Account: "shop", Container: "backups", Endpoint: &endpoint}, secret)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c
+	})
 }

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/internal/archive/store"
 )
@@ -55,6 +57,45 @@ func SurvivesFaults(t *testing.T, server string, answers Answers, part int, open
 	p := startProxy(t, server)
 	storage := store.Within(open(t, p.url, false), "locked")
 	t.Run("locked", func(t *testing.T) { checkLocked(t, storage, p, answers.Locked, large) })
+	t.Run("one part is in flight", func(t *testing.T) { SendsOnePart(t, server, part, open) })
+}
+
+// SendsOnePart tests that a driver neither sends nor buffers more parts while the store is slow to accept the first.
+func SendsOnePart(t *testing.T, server string, part int, open Opener) {
+	t.Helper()
+	const parts, slowness = 3, 2 * time.Second
+	p := startProxy(t, server)
+	source := &countingReader{from: io.LimitReader(rand.Reader, int64(parts*part))}
+	var sent, sentMeanwhile, readMeanwhile atomic.Int64
+	p.inject(func(x exchange) bool {
+		if x.r.ContentLength >= int64(part) && sent.Add(1) == 1 {
+			time.Sleep(slowness)
+			sentMeanwhile.Store(sent.Load())
+			readMeanwhile.Store(source.read.Load())
+		}
+		return false
+	})
+	if err := open(t, p.url, false).Create(t.Context(), "slow/large", source); err != nil {
+		t.Fatal(err)
+	}
+	if sent.Load() < parts {
+		t.Fatalf("the proxy saw %d parts, want %d", sent.Load(), parts)
+	}
+	if sentMeanwhile.Load() != 1 || readMeanwhile.Load() >= int64(2*part) {
+		t.Errorf("before the first part of %d bytes was accepted, %d parts were sent and %d bytes were read", part,
+			sentMeanwhile.Load(), readMeanwhile.Load())
+	}
+}
+
+type countingReader struct {
+	from io.Reader
+	read atomic.Int64
+}
+
+func (c *countingReader) Read(b []byte) (int, error) {
+	n, err := c.from.Read(b)
+	c.read.Add(int64(n))
+	return n, err
 }
 
 func checkUnderFault(t *testing.T, storage store.Store, p *proxy, f fault, large []byte) {
