@@ -3,6 +3,7 @@ package driver
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -34,32 +35,52 @@ const googleKey = "GOOGLE_APPLICATION_CREDENTIALS"
 
 func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 	b := &googleBucket{name: d.Bucket, client: &current[*storage.ObjectsService]{
-		read: func() (map[string]string, error) {
-			content, err := ReadFile(os.Getenv(googleKey))
-			if errors.Is(err, errTooLarge) { // googleClient reports other problems, but reads without a limit
-				return nil, fmt.Errorf("%s: %w", googleKey, err)
-			}
-			return map[string]string{googleKey: string(content)}, nil
-		},
-		open: func(map[string]string) (*storage.ObjectsService, error) { return googleClient(d) },
+		read: readGoogleKey,
+		open: func(values map[string]string) (*storage.ObjectsService, error) { return googleClient(d, values) },
 	}}
 	_, err := b.client.get()
 	return b, err
 }
 
-// googleClient uses the key that the environment specifies. Without a key, Google provides the Pod's identity.
-func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
-	identity, err := credentials.DetectDefault(&credentials.DetectOptions{
+// readGoogleKey returns the content of the file that the environment names, if it names one.
+func readGoogleKey() (map[string]string, error) {
+	path := os.Getenv(googleKey)
+	if path == "" {
+		return map[string]string{}, nil
+	}
+	content, err := ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", googleKey, nameKey(err, path, "credentialsSecret", googleKey))
+	}
+	return map[string]string{googleKey: string(content)}, nil
+}
+
+// googleCredentials uses the key if there is one. Otherwise Google provides the Pod's identity.
+func googleCredentials(bucket string, values map[string]string) (identity *auth.Credentials, err error) {
+	options := &credentials.DetectOptions{
 		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true, Client: storeClient(false),
-	})
-	switch hasKey := os.Getenv(googleKey) != ""; {
-	case err != nil && hasKey:
-		err = nameKey(err, os.Getenv(googleKey), "credentialsSecret", googleKey)
-		return nil, fmt.Errorf("the credentials for bucket %s: %w", d.Bucket, err)
-	case err != nil:
-		return nil, noIdentity(err)
-	case !hasKey:
-		identity = googlePodCredentials(identity)
+	}
+	key, hasKey := values[googleKey]
+	if !hasKey {
+		if identity, err = credentials.DetectDefault(options); err != nil {
+			return nil, noIdentity(err)
+		}
+		return googlePodCredentials(identity), nil
+	}
+	var file struct{ Type credentials.CredType }
+	if err = json.Unmarshal([]byte(key), &file); err == nil {
+		identity, err = credentials.NewCredentialsFromJSON(file.Type, []byte(key), options)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the credentials for bucket %s: %s is not a JSON key: %w", bucket, googleKey, err)
+	}
+	return identity, nil
+}
+
+func googleClient(d v1alpha1.GCSDestination, values map[string]string) (*storage.ObjectsService, error) {
+	identity, err := googleCredentials(d.Bucket, values)
+	if err != nil {
+		return nil, err
 	}
 	client := storeClient(true) // Google's client makes only one attempt
 	if err := httptransport.AddAuthorizationMiddleware(client, identity); err != nil {

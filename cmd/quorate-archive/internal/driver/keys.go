@@ -11,8 +11,7 @@ import (
 	"sync"
 	"syscall"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"github.com/quorate/quorate/internal/cluster/textfile"
 )
 
 // maxFileSize is the limit for a file with keys or certificates. No Secret can hold more.
@@ -20,8 +19,8 @@ const maxFileSize = 1 << 20
 
 var errTooLarge = fmt.Errorf("it is larger than the limit of %d MiB for keys and certificates", maxFileSize>>20)
 
-// ReadFile reads a file with keys or certificates. It refuses a large file, such as a snapshot that was named by
-// mistake, before that exhausts the memory.
+// ReadFile reads a file with keys or certificates as UTF-8. It refuses a large file, such as a snapshot that was named
+// by mistake, before that exhausts the memory.
 func ReadFile(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -32,17 +31,7 @@ func ReadFile(path string) ([]byte, error) {
 	if len(content) > maxFileSize {
 		return nil, fmt.Errorf("read %s: %w", path, errTooLarge)
 	}
-	return content, err
-}
-
-// readText is ReadFile for a text that may begin with a byte order mark, and may then be UTF-16.
-func readText(path string) ([]byte, error) {
-	content, err := ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	content, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), content)
-	return content, err
+	return textfile.Decode(content), err
 }
 
 // keys is the directory with the keys of a store's Secret, one in each file. Without it the environment has them.
@@ -55,7 +44,7 @@ func (k keys) read(names ...string) (map[string]string, error) {
 		if k == "" {
 			break
 		}
-		switch content, err := readText(filepath.Join(string(k), name)); {
+		switch content, err := ReadFile(filepath.Join(string(k), name)); {
 		case err == nil:
 			values[name] = strings.TrimSpace(string(content))
 		case errors.Is(err, errTooLarge), errors.Is(err, syscall.ENOTDIR): // a Pod's environment covers other errors
@@ -66,7 +55,7 @@ func (k keys) read(names ...string) (map[string]string, error) {
 		return values, nil
 	}
 	for _, name := range names {
-		values[name] = strings.TrimSpace(os.Getenv(name))
+		values[name] = strings.TrimSpace(string(textfile.Decode([]byte(os.Getenv(name)))))
 	}
 	return values, nil
 }

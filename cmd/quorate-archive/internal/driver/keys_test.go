@@ -2,6 +2,8 @@ package driver
 
 import (
 	"errors"
+	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -9,8 +11,12 @@ import (
 	"syscall"
 	"testing"
 
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // sparseFile creates a file of zeros, alone in its directory.
@@ -58,6 +64,53 @@ func TestOpen_NamesUnusableFile(t *testing.T) {
 		_, err := tt.at.Open()
 		if !errors.Is(err, tt.want) || !strings.Contains(err.Error(), tt.file) || strings.Contains(err.Error(), "Secret") {
 			t.Errorf("%s: the error is %v, want %q about the file", name, err, tt.want)
+		}
+	}
+}
+
+// asWindowsSaves returns a text as Notepad and PowerShell's > can write it.
+func asWindowsSaves(t *testing.T, text string) map[string]string {
+	t.Helper()
+	saved := map[string]string{}
+	for name, e := range map[string]encoding.Encoding{
+		"UTF-8 with a BOM": unicode.UTF8BOM,
+		"UTF-16LE":         unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
+		"UTF-16BE":         unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
+	} {
+		var err error
+		if saved[name], err = e.NewEncoder().String(text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return saved
+}
+
+func TestReadFile_SavedOnWindows(t *testing.T) {
+	t.Parallel()
+	for name, content := range asWindowsSaves(t, "päss\r\n") {
+		secret := storetest.Secret(t, map[string]string{"password": content})
+		if got, err := ReadFile(filepath.Join(secret, "password")); err != nil || string(got) != "päss\r\n" {
+			t.Errorf("%s: it reads %q, %v", name, got, err)
+		}
+	}
+}
+
+func TestGCS_KeySavedOnWindows(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.Count(r.Header.Get("Authorization"), ".") != 2 {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+		fmt.Fprint(w, "{}")
+	}))
+	t.Cleanup(server.Close)
+	for name, content := range asWindowsSaves(t, string(storetest.GoogleKey(t))+"\r\n") {
+		t.Setenv(googleKey, filepath.Join(storetest.Secret(t, map[string]string{googleKey: content}), googleKey))
+		b, err := openGCS(v1alpha1.GCSDestination{Bucket: "backups", Endpoint: &server.URL})
+		if err == nil {
+			_, err = b.List(t.Context(), "", nil)
+		}
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -133,7 +133,7 @@ func (b *bucket) newClient(u *url.URL, region string, values map[string]string) 
 
 // trust adds the destination's CA to the CAs of the image.
 func trust(transport *http.Transport) error {
-	pem, err := readText(caPath)
+	pem, err := ReadFile(caPath)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
