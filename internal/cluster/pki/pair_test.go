@@ -142,6 +142,9 @@ func TestRefusedPairs(t *testing.T) {
 		"the leaf after another":         {join(other.Cert, good.Cert), good.Key, "belongs to certificate 2 of the chain"},
 		"a certificate in DER":           {der.Bytes, good.Key, "certificate: no PEM block"},
 		"a certificate in base64 twice":  {[]byte(base64.StdEncoding.EncodeToString(good.Cert)), good.Key, "base64-encoded twice"},
+		"a byte order mark":              {join([]byte("\ufeff"), good.Cert), good.Key, "PEM block 1 follows a byte order mark"},
+		"a joined file with one":         {join(good.Cert, []byte("\ufeff"), other.Cert), good.Key, "PEM block 2 follows a byte order mark"},
+		"a key in UTF-16":                {good.Cert, []byte("\xff\xfe-\x00-\x00"), "is UTF-16"},
 		"a path to a file":               {[]byte("/etc/tls.crt"), good.Key, "certificate: no PEM block"},
 		"a truncated certificate":        {block("CERTIFICATE", der.Bytes[:40]), good.Key, "PEM block 1 is not a valid certificate: x509: "},
 		"a certificate and some more":    {block("CERTIFICATE", append(bytes.Clone(der.Bytes), 0)), good.Key, "not a valid certificate: x509: trailing data"},
@@ -149,7 +152,7 @@ func TestRefusedPairs(t *testing.T) {
 		"a damaged one before":           {join([]byte("-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n"), good.Cert), good.Key, "PEM block 1 is malformed"},
 		"one without its first line":     {join(good.Cert[28:], good.Cert), good.Key, "PEM block 1 is malformed"},
 		"one without its last line":      {join(good.Cert, good.Cert[:len(good.Cert)-26]), good.Key, "PEM block 2 is malformed"},
-		"one that begins within a line":  {join([]byte("\ufeff"), good.Cert), good.Key, "does not begin at the start of a line"},
+		"one that begins within a line":  {join([]byte("x"), good.Cert), good.Key, "does not begin at the start of a line"},
 		"a chain of seventeen":           {bytes.Repeat(good.Cert, 17), good.Key, "the chain has 17 certificates: at most 16"},
 		"a bad certificate in the chain": {join(good.Cert, block("CERTIFICATE", []byte{1})), good.Key, "PEM block 2 is not a valid certificate"},
 	} {

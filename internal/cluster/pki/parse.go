@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/textfile"
 )
 
 // maxChain is how many certificates a leaf's chain may have. It bounds the work of finding a path to a CA.
@@ -79,8 +81,12 @@ func decode(data []byte) ([]*pem.Block, error) {
 		if b == nil {
 			marks, read = 0, data
 		}
+		malformed := bytes.Count(read, []byte(beginMark)) != marks || bytes.Count(read, []byte(endMark)) != marks
 		switch {
-		case bytes.Count(read, []byte(beginMark)) != marks, bytes.Count(read, []byte(endMark)) != marks:
+		case (malformed || b == nil) && !bytes.Equal(textfile.Decode(data), data): // etcd could not read it either
+			return nil, fmt.Errorf("PEM block %d follows a byte order mark, or is UTF-16: save the file as UTF-8 without "+
+				"the mark", len(blocks)+1)
+		case malformed:
 			return nil, fmt.Errorf("PEM block %d is malformed or does not begin at the start of a line", len(blocks)+1)
 		case b == nil && len(blocks) > 0:
 			return nil, fmt.Errorf("unexpected data after PEM block %d", len(blocks))

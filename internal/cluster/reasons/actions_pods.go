@@ -14,7 +14,7 @@ var (
 
 	CorrectValue    = action("Correct or remove %s")
 	SetStorageLimit = action("Set spec.podTemplate.spec.resources.limits.ephemeral-storage to %s or more")
-	EncodeSecret    = action("In Secret %s, encode the values of data with base64, or move them to stringData")
+	EncodeSecret    = action("In Secret %s, use UTF-8, and encode the values of data with base64, or use stringData")
 	RaiseQuota      = action(`Raise the quota: kubectl -n %s patch resourcequota %s -p '{"spec":{"hard":{%s}}}'`)
 
 	MakeRoomAtVolume = action("Make room on node %s, because no other can attach the volume, or lower " +

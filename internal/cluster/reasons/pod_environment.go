@@ -16,8 +16,8 @@ func ofUncreatedContainer(pod *corev1.Pod, container, message string) Problem {
 		return PodNotStarting.With(message)
 	}
 	names := strings.Join(secrets, " or ")
-	return PodNotStarting.With("a value in Secret " + names + " is not text, and probably lacks base64 encoding (" +
-		message + ")").Do(EncodeSecret.With(names))
+	return PodNotStarting.With("a value in Secret " + names + " is not text: it lacks base64 encoding, or is a file in " +
+		"UTF-16, as PowerShell writes them (" + message + ")").Do(EncodeSecret.With(names))
 }
 
 // secretsInEnvironment names the Secrets from which a container gets environment variables.

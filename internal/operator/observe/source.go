@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/textfile"
 	"github.com/quorate/quorate/internal/etcd/source"
 )
 
@@ -134,9 +134,12 @@ func SourceAccess(
 	case err != nil:
 		return a, "", fmt.Errorf("read the Secret of spec.adopt: %w", err)
 	}
-	a.Secret = maps.Clone(secret.Data)
+	a.Secret = map[string][]byte{}
+	for key, value := range secret.Data {
+		a.Secret[key] = textfile.Decode(value) // as the Pod that copies the source does
+	}
 	if key := ref.PasswordKey; key != nil {
-		password, found := secret.Data[*key]
+		password, found := a.Secret[*key]
 		if !found {
 			return a, "Secret " + ref.Name + " has no key " + *key, nil
 		}
