@@ -3,6 +3,7 @@ package quorumloss
 import (
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/podresult"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -41,11 +42,18 @@ func SearchArchives(c *state.Cluster) ArchiveSearch {
 		case !known, r.Empty:
 		case r.Unknown != "":
 			s.Failure = "EtcdArchive " + a.Name + ": " + state.Truncate(state.StripVaryingErrorParts(r.Unknown), state.MaxQuoted)
+		case predatesFirstWrite(r):
 		default:
 			s.WithBackups = append(s.WithBackups, a.Name)
 		}
 	}
 	return s
+}
+
+// predatesFirstWrite reports whether an archive's newest state is that of a cluster that no client has written to.
+// Invariant: an archive that falls back on revision 1, because later revisions are damaged or undone, holds backups.
+func predatesFirstWrite(r podresult.DataReport) bool {
+	return r.IsUsable() && r.Revision == 1 && r.Reached == 0 && r.Abandoned == ""
 }
 
 // releasedPVCandidates lists the PersistentVolumes that no Pod can read until they have PVCs again. They are one
