@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // tempPrefix marks files that are being written. A listing leaves them out.
@@ -144,4 +145,31 @@ func (d *Directory) Delete(_ context.Context, name string) error {
 	default:
 		return fmt.Errorf("delete %s: %w", name, err)
 	}
+}
+
+// RemoveUnfinished deletes the files of uploads below a directory that were last written before a time, and returns
+// their number. A killed upload leaves one, which no listing shows, and so no retention deletes.
+// Invariant: it deletes no object. If an upload does continue, that fails, and is repeated.
+func RemoveUnfinished(dir string, before time.Time) (removed int, _ error) {
+	err := filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() || !strings.HasPrefix(e.Name(), tempPrefix) {
+			return unlessGone(err)
+		}
+		info, err := e.Info()
+		if err != nil || !info.ModTime().Before(before) {
+			return unlessGone(err)
+		}
+		if err = os.Remove(name); err == nil {
+			removed++
+		}
+		return unlessGone(err)
+	})
+	return removed, err
+}
+
+func unlessGone(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
 }

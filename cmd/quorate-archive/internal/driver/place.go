@@ -4,6 +4,7 @@ package driver
 
 import (
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -43,6 +44,14 @@ func (p *Place) Open() (store.Store, error) {
 		return Unencrypted{storage}, nil
 	}
 	return Encrypt(storage, p.Identity)
+}
+
+// Directory returns the path of the archive's folder on its PVC; "" for object storage.
+func (p *Place) Directory() string {
+	if p.Destination.Volume == nil {
+		return ""
+	}
+	return filepath.Join(volumePath, p.Folder)
 }
 
 // OpenFiles returns the whole destination, which may hold a snapshot that another tool uploaded.
