@@ -33,7 +33,11 @@ func run(ctx context.Context, fs *commandLine) error {
 	fs.Int64Var(&o.Buffer, "buffer", 1<<30, "maximum bytes to buffer while the store is unreachable")
 	fs.DurationVar(&o.Interval, "interval", 10*time.Second, "how often new writes are uploaded")
 	supersedesFlag(fs.FlagSet, &o.Supersedes)
-	storage, err := fs.open()
+	at, err := fs.parse()
+	if err != nil {
+		return err
+	}
+	storage, err := at.Open()
 	if err != nil {
 		return err
 	}
@@ -52,6 +56,7 @@ func run(ctx context.Context, fs *commandLine) error {
 	if err != nil {
 		return err
 	}
+	volume(at.Directory()).addSpaceTo(r, storage)
 	served := make(chan error, 1)
 	go func() { served <- serve(ctx, *listen, r) }()
 	go r.refreshAlways(ctx)
