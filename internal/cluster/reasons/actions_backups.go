@@ -56,8 +56,10 @@ var (
 		"NetworkPolicies")
 	FreeNodeDisk = action(
 		"Free up space on that node: a backup Pod needs up to three times the size of the database")
-	ExpandBackupPVC = action("Expand it: kubectl -n %s patch pvc %s -p " +
-		`'{"spec":{"resources":{"requests":{"storage":%q}}}}'. To need less space afterward, shorten spec.retention.window`)
+	ExpandBackupPVC = action("Shorten spec.retention.window of EtcdArchive %s, and then free the space with kubectl " +
+		"-n %s create job %s-$RANDOM --from=cronjob/%s. Or expand the PVC: kubectl -n %s patch pvc %s -p " +
+		`'{"spec":{"resources":{"requests":{"storage":%q}}}}'`)
+	DeleteHungJob   = action("If it hangs, delete it: kubectl -n %s delete job %s")
 	RecreateArchive = action("Create the EtcdArchive and its Secrets again, and it continues its backups. If you " +
 		"deleted it on purpose, run kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s")
 	SetRestoreReplaces = action("To replace its data and keep the volumes, set spec.restore.replaces to %s, or else " +

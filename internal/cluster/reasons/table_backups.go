@@ -80,6 +80,17 @@ var (
 	})
 )
 
+// BackupVolumeLow means that an EtcdArchive still works, but will soon lack the space on its PVC.
+var BackupVolumeLow = row(Cause{Reason: "BackupVolumeLow", Level: LevelRisk, Runbook: "archive-late"})
+
+// IntervalIgnored is a notice of an EtcdArchive. Other operators combine a schedule of full snapshots with a period for
+// the changes in between, and a manifest that was translated from theirs has both fields.
+var IntervalIgnored = notice(Cause{
+	Reason: "IntervalIgnored",
+	Message: "spec.interval (%s) has no effect next to spec.snapshots, so you can lose all writes since the last " +
+		"snapshot. Remove spec.snapshots to back up every write, or else remove spec.interval",
+})
+
 // Reasons why a restore of the newest state would not choose the archived cluster's history. They leave Ready alone,
 // and the EtcdCluster repeats them.
 var (
