@@ -27,7 +27,8 @@ func (w *world) runProgram(pod *corev1.Pod) corev1.PodStatus {
 	}
 	container := corev1.ContainerStatus{Name: jobs.ArchiveContainer}
 	status := corev1.PodStatus{Phase: corev1.PodFailed, PodIP: "192.0.2.1"}
-	exits := pod.Name != archiverPod && !w.hangs && (!w.slow || end.StartedAt.Time.Before(w.now))
+	frozen := slices.ContainsFunc(pod.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Name == w.frozenJob })
+	exits := pod.Name != archiverPod && !w.hangs && !frozen && (!w.slow || end.StartedAt.Time.Before(w.now))
 	switch err := w.errorOf(pod); {
 	case w.killed(pod):
 		end.ExitCode, end.Reason = 137, "OOMKilled"
@@ -74,6 +75,7 @@ func (w *world) takeSnapshot(s *storage, arguments map[string]string) report.Mad
 	made := report.Made{
 		Lineage: l.id, Revision: 7, Time: w.now, From: l.began, Etcd: "3.6.16", KeyIDs: keys, Locked: s.locked(w.withRetiredKeys(keys)),
 	}
+	made.Space = w.space()
 	if id := arguments["--id"]; id != "" {
 		s.named[id] = namedBackup{owner: arguments["--owner"], at: w.now, keys: keys}
 		return made
@@ -156,6 +158,7 @@ func (w *world) survey(pod *corev1.Pod, r *report.Report) {
 		return !rival.Active && arguments["--supersedes"] == rival.Lineage
 	})
 	keys := w.keyIDs(arguments["--identity"] != "")
+	r.Space = w.space()
 	r.Lineage, r.From, r.Locked = w.lineage.id, w.lineage.began, s.locked(w.withRetiredKeys(keys))
 	if r.NeedsKey() && r.Problem == "" {
 		s.copies = append(s.copies, encryptedCopy{w.now, keys})

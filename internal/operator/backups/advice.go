@@ -40,7 +40,7 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 	}
 	switch f.Fault {
 	case report.FaultVolumeFull: // the error has the random name of a temporary file
-		return cause.With("PVC " + claim + " is full").About(claim).Do(d.expansion()).Within(0)
+		return cause.With("PVC " + claim + " is full").About(claim).Do(d.MakeRoom()).Within(0)
 	case report.FaultNotWritable:
 		return cause.With(fmt.Sprintf("PVC %s is not writable for %s", claim, userOf(f.Pod))).About(claim).
 			Do(reasons.MakeBackupVolumeWritable).Within(0)
@@ -89,15 +89,16 @@ func AddKey(a *v1alpha1.EtcdArchive) reasons.Action {
 	return reasons.AddFormerKey.With(a.Spec.Encryption.IdentitySecret.Name)
 }
 
-// expansion asks for twice the size. A shorter retention does not help at once, because backups expire only after a
-// restore test has stored a new copy.
-func (d Destination) expansion() reasons.Action {
+// MakeRoom asks for a shorter retention, which works on every StorageClass, or else for twice the size.
+func (d Destination) MakeRoom() reasons.Action {
 	size := "SIZE"
 	if double := d.Size.DeepCopy(); !double.IsZero() {
 		double.Add(d.Size)
 		size = double.String()
 	}
-	return reasons.ExpandBackupPVC.With(d.Archive.Namespace, ClaimOf(d.Archive), size)
+	a := d.Archive
+	return reasons.ExpandBackupPVC.With(a.Name, a.Namespace, a.Name, jobs.ArchiveKeeperName(a.Name), a.Namespace,
+		ClaimOf(a), size)
 }
 
 // oomKill is the members' diagnosis of an OOM kill; nil if there was none.

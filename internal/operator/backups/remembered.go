@@ -10,6 +10,8 @@ import (
 type Remembered struct {
 	// KeyMissing means that the status asks the user for an encryption key.
 	KeyMissing bool
+	// LowOnSpace means that the PVC had little free space when it was last measured.
+	LowOnSpace bool
 	// OtherLineages are the problems about other lineages in the backup folder. The subject of each is a cluster ID.
 	OtherLineages reasons.Problems
 }
@@ -21,6 +23,8 @@ func RememberedBy(a *v1alpha1.EtcdArchive) Remembered {
 		switch {
 		case w.Reason == reasons.KeyMissing.Reason:
 			r.KeyMissing = true
+		case w.Reason == reasons.BackupVolumeLow.Reason:
+			r.LowOnSpace = true
 		case reasons.OfHistories(w):
 			r.OtherLineages = append(r.OtherLineages, reasons.OfWait(w))
 		}

@@ -86,7 +86,7 @@ func (v archiveView) problems(ready, archiving, proven verdict, gaps []v1alpha1.
 	for i := range all {
 		all[i].Message = state.StripVaryingErrorParts(all[i].Message)
 	}
-	return slices.Concat(all, v.rivalry(), v.refusals.Overridden)
+	return slices.Concat(all, v.rivalry(), v.lowSpace(), v.refusals.Overridden, v.ignoredInterval())
 }
 
 // ready summarizes the other conditions, and adds anything else that the user must know.

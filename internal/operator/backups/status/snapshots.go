@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
 
@@ -81,9 +82,21 @@ func (v archiveView) overdue() verdict {
 	case v.Failed != nil:
 		failed := v.Destination().Explain(reason, missing+". The last attempt failed: ", *v.Failed)
 		return no(withRetry(v.Object, failed.Within(0)))
+	case v.ScheduledJob() != "":
+		running := reasons.Of(reason).With(missing + ". Job " + v.ScheduledJob() + " has not finished")
+		return no(withRetry(v.Object, running.Do(reasons.DeleteHungJob.With(v.Object.Namespace, v.ScheduledJob()))))
 	default:
 		return no(withRetry(v.Object, reasons.Of(reason).With(missing).Do(reasons.CheckCronJob)))
 	}
+}
+
+// ignoredInterval is the notice for an interval next to a schedule. The API server fills in the default everywhere.
+func (v archiveView) ignoredInterval() reasons.Problems {
+	interval := jobs.ArchiveInterval(v.Object)
+	if !v.TakesSnapshots() || interval == jobs.ArchiveInterval(&v1alpha1.EtcdArchive{}) {
+		return nil
+	}
+	return reasons.Problems{reasons.IntervalIgnored.With(interval.String())}
 }
 
 // provenSnapshot says whether the newest snapshot was tried. A snapshot that was not tried is not reported.
