@@ -22,6 +22,8 @@ type Opener func(t *testing.T, endpoint string, silent bool) store.Store
 // disturbs. Objects larger than part must use a multipart upload.
 func SurvivesFaults(t *testing.T, server string, answers Answers, part int, open Opener) {
 	t.Helper()
+	// This comes first, because its large upload would slow down the server for the cases that time it.
+	t.Run("one part is in flight", func(t *testing.T) { SendsOnePart(t, server, part, open) })
 	large := make([]byte, part+1000)
 	_, _ = rand.Read(large) // it returns no error
 	var group sync.WaitGroup
@@ -57,7 +59,6 @@ func SurvivesFaults(t *testing.T, server string, answers Answers, part int, open
 	p := startProxy(t, server)
 	storage := store.Within(open(t, p.url, false), "locked")
 	t.Run("locked", func(t *testing.T) { checkLocked(t, storage, p, answers.Locked, large) })
-	t.Run("one part is in flight", func(t *testing.T) { SendsOnePart(t, server, part, open) })
 }
 
 // SendsOnePart tests that a driver neither sends nor buffers more parts while the store is slow to accept the first.
