@@ -39,6 +39,7 @@ crds:
   # Change it only after an upgrade with keep: true, or Helm deletes the CRDs and all clusters.
   enabled: true
   # Keep the CRDs and the policies, and therefore all clusters, when the release is uninstalled.
+  # If false, kubectl can also delete the CRDs without a confirmation.
   keep: true
 
 serviceAccount:

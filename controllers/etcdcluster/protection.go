@@ -8,6 +8,7 @@ import (
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -21,10 +22,12 @@ const (
 	protectionPoll = 30 * time.Second
 	// protectionTimeout bounds one check of the admission policy.
 	protectionTimeout = 5 * time.Second
+	// policyLabel identifies the bindings of the admission policies, because an overlay may rename them.
+	policyLabel = "quorate.dev/policy"
 )
 
-// deletionPolicyCheck remembers whether the admission policy that enforces spec.deletionProtection (config/crd/policy)
-// is installed. The policy is polled only while a cluster sets that field. A watch would keep an operator without that
+// deletionPolicyCheck remembers whether the admission policies that enforce spec.deletionProtection (config/crd/policy)
+// are installed. They are polled only while a cluster sets that field. A watch would keep an operator without that
 // permission from starting.
 type deletionPolicyCheck struct {
 	mu      sync.Mutex
@@ -57,23 +60,24 @@ func (p *deletionPolicyCheck) problems(ctx context.Context, live client.Reader, 
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,verbs=list
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicies,verbs=get
 
-// isDeletionProtectionEnforced reports whether the admission policy for deletion protection exists, with a binding that
-// denies requests.
+// isDeletionProtectionEnforced reports whether each admission policy for deletion protection exists, with a binding
+// that denies requests.
 func isDeletionProtectionEnforced(ctx context.Context, live client.Reader) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, protectionTimeout)
 	defer cancel()
 	var bindings admissionv1.ValidatingAdmissionPolicyBindingList
-	if err := live.List(ctx, &bindings, client.MatchingLabels{"quorate.dev/policy": "deletion-protection"}); err != nil {
+	if err := live.List(ctx, &bindings, client.HasLabels{policyLabel}); err != nil {
 		return false, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
 	}
+	enforced := sets.New[string]()
 	for _, b := range bindings.Items {
 		err := live.Get(ctx, client.ObjectKey{Name: b.Spec.PolicyName}, &admissionv1.ValidatingAdmissionPolicy{})
 		if client.IgnoreNotFound(err) != nil {
 			return false, fmt.Errorf("read the ValidatingAdmissionPolicy: %w", err)
 		}
 		if err == nil && slices.Contains(b.Spec.ValidationActions, admissionv1.Deny) {
-			return true, nil
+			enforced.Insert(b.Labels[policyLabel])
 		}
 	}
-	return false, nil
+	return enforced.HasAll("deletion-protection", "data-protection", "crd-deletion"), nil
 }

@@ -106,4 +106,7 @@ uninstall-crds: bin/kube $(KUSTOMIZE) #- Delete the CRDs, which deletes ALL CLUS
 	@if [ "$(CONFIRM)" != yes ]; then \
 		echo "This deletes every EtcdCluster of the Kubernetes cluster, and the data of those with reclaimPolicy Delete" \
 			"or ephemeral storage. If you mean it: make uninstall-crds CONFIRM=yes" >&2; exit 1; fi
+	@# The admission policy crd-deletion.quorate.dev takes this as the confirmation.
+	$(KUBECTL) get --ignore-not-found -f config/crd/bases -o name | while read -r crd; do \
+		$(KUBECTL) annotate "$$crd" helm.sh/resource-policy- </dev/null; done
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) delete --ignore-not-found -f -

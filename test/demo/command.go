@@ -56,7 +56,8 @@ func (d *demo) cleanup() string {
 		lines = append(lines, "kubectl delete namespace "+namespace)
 	}
 	if _, err := os.Stat(d.env.Root + "/bin/demo.installed"); err == nil { // written by setup.sh
-		lines = append(lines, "kubectl delete -k config/default   # the operator, its CRDs and ALL EtcdClusters")
+		lines = append(lines, "kubectl annotate -f config/crd/bases helm.sh/resource-policy-",
+			"kubectl delete -k config/default   # the operator, its CRDs and ALL EtcdClusters")
 	}
 	if len(lines) == 0 {
 		return ""

@@ -26,6 +26,19 @@ func lastKnownArchiveName(c *state.Cluster) *string {
 	return nil
 }
 
+// onlyArchiveName returns status.onlyArchive, which the admission policy in config/crd/policy reads because it cannot
+// count archives. It keeps its value while the archives are unknown.
+func onlyArchiveName(c *state.Cluster) *string {
+	switch {
+	case c.Archives == nil:
+		return c.Object.Status.OnlyArchive
+	case len(c.OwnArchives) == 1:
+		return new(c.OwnArchives[0])
+	default:
+		return nil
+	}
+}
+
 func archiveDeletedOnPurpose(c *state.Cluster, archive string) bool {
 	return c.Object.Annotations[v1alpha1.AnnotationRetiredArchive] == archive
 }
