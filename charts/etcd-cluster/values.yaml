@@ -20,7 +20,7 @@ previous:
   # Defaults to the cluster's name and to RELEASE-etcd, as in Bitnami's chart.
   statefulSet: ""
   claimTemplate: data
-  # Start empty anyway.
+  # Start empty anyway. It also lets an upgrade rename the cluster or add another, so remove it afterward.
   ignore: false
 
 cluster:

@@ -6,8 +6,8 @@ cat <<'END'
 # Generated from config/samples/production/ by make generate. Start from that directory instead.
 # Change the lines marked EDIT, apply it, and create the two Secrets that the comment on the EtcdArchive names.
 #
-# WARNING: kubectl delete -f or replace --force -f on this file deletes the Namespace, and with it the cluster, its
-# volumes and the key of its backups, despite deletionProtection. It also deletes the shared PriorityClass.
+# kubectl delete -f or replace --force -f on this file deletes the EtcdUser and the shared PriorityClass.
+# deletionProtection keeps the rest.
 END
 separator=
 for file in config/samples/production/*.yaml; do

@@ -1,13 +1,11 @@
 # The namespace, and the priority that all etcd clusters share.
-# WARNING: kubectl delete -f on this file, or on its directory, deletes the namespace with the cluster, its volumes and
-# the key of its backups. deletionProtection does not prevent that.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: shop # EDIT, in all objects. It is part of the backups' path, so never change it later
   labels:
     pod-security.kubernetes.io/enforce: restricted
-  annotations: # deleting the namespace would delete the volumes, despite deletionProtection
+  annotations: # the namespace also holds retained volumes, and the key of the backups
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     kustomize.toolkit.fluxcd.io/prune: disabled
 ---

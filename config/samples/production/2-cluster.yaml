@@ -5,6 +5,8 @@ kind: EtcdCluster
 metadata:
   name: production
   namespace: shop
+  annotations: # deleting the Argo CD Application leaves the cluster, instead of hanging on its protection
+    argocd.argoproj.io/sync-options: Delete=false
 spec:
   replicas: 3
   # version: 3.7.5 # EDIT: uncomment it, so that a restore gets the same version. For a running cluster, use its own

@@ -2,6 +2,8 @@ apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
   name: store
+  annotations: # deleting the Argo CD Application leaves the cluster, instead of hanging on its protection
+    argocd.argoproj.io/sync-options: Delete=false
 spec:
   replicas: 3
   # version: 3.7.5 # EDIT: uncomment it. Raising it later upgrades every team
