@@ -69,8 +69,11 @@ func protectedClusterOutlivesItsRelease(t *testing.T, major int, variable string
 	sh.run(install)
 	w.chartObjectsAre("demo demo-a")
 
+	w.deletionIs("retired-archive=demo-a", "etcdarchive/demo-a")
+	w.kubectl("annotate", "etcdclusters.quorate.dev/demo", v1alpha1.AnnotationRetiredArchive+"=demo-a")
 	sh.run(install + " --set archives.a.enabled=false")
 	w.chartObjectsAre("demo")
+	w.kubectl("annotate", "etcdclusters.quorate.dev/demo", v1alpha1.AnnotationRetiredArchive+"-")
 
 	sh.run(install + withUser)
 	sh.run(helm+" uninstall shop", "kept due to the resource policy")
@@ -84,15 +87,8 @@ func protectedClusterOutlivesItsRelease(t *testing.T, major int, variable string
 	w.chartObjectsAre("")
 
 	sh.run(install)
-	if rename := install + " --set fullnameOverride=renamed"; major > 3 {
-		sh.run("! "+rename, "deletionProtection")
-	} else {
-		sh.run(rename)
-	}
-	w.chartObjectsAre("demo renamed renamed-a") // as the manual warns
-	for _, name := range []string{"demo", "renamed"} {
-		w.kubectl("patch", "etcdclusters.quorate.dev", name, "--type=merge", "-p", "spec: {deletionProtection: false}")
-	}
+	sh.run("! "+install+" --set fullnameOverride=renamed", "set fullnameOverride to demo")
+	w.chartObjectsAre("demo demo-a")
 }
 
 // chartObjectsAre waits until the namespace has exactly these clusters, archives and users, in that order.

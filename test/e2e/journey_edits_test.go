@@ -145,7 +145,9 @@ func (s *site) remove() {
 		[]byte(`{"spec":{"deletionProtection":null}}`)))))
 	if !s.t.Failed() {
 		s.must(client.IgnoreNotFound(s.Client.Delete(ctx, c)))
-		s.must(s.Client.DeleteAllOf(ctx, &v1alpha1.EtcdArchive{}, client.InNamespace(s.namespace)))
+		s.eventually("waiting until the archives can be deleted", settle, func(ctx context.Context) string {
+			return errorText(s.Client.DeleteAllOf(ctx, &v1alpha1.EtcdArchive{}, client.InNamespace(s.namespace)))
+		})
 	}
 }
 

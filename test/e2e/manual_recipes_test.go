@@ -60,6 +60,12 @@ func TestExamples_CloneMoveAndDelete(t *testing.T) {
 	if printed := r.shell(`kubectl delete -f production/2-cluster.yaml || true`); !strings.Contains(printed, "deletionProtection") {
 		t.Errorf("deleting the cluster's file was not refused:\n%s", printed)
 	}
+	printed := r.shell(`kubectl delete --dry-run=server -f production/ || true`)
+	for _, kept := range []string{"namespace", "cluster", "archive"} {
+		if !strings.Contains(printed, "the "+kept+" was not deleted") {
+			t.Errorf("deleting the directory would take the %s:\n%s", kept, printed)
+		}
+	}
 
 	r.required = map[string]string{"region: eu-central-1,": `region: us-east-1, endpoint: "` + s.inside + `",`}
 	r.edits = append(r.edits, "-n staging", "-n "+staging.namespace, "-n store", "-n "+target.namespace,
@@ -109,7 +115,8 @@ func (r *reader) deleteEverythingIn(target *world) {
 
 func (w *world) hasOnlyStorageSecrets() {
 	w.t.Helper()
-	left := w.kubectl("get", "all,pvc,secrets,cronjobs,networkpolicies,poddisruptionbudgets", "-o", "name")
+	left := w.kubectl("get", "all,etcdarchives,etcdbackups.quorate.dev,etcdusers,"+
+		"pvc,secrets,cronjobs,networkpolicies,poddisruptionbudgets", "-o", "name")
 	if got := strings.Fields(left); !slices.Equal(got, []string{"secret/backup-key", "secret/s3"}) {
 		w.t.Errorf("the namespace %s has %v, want only the user's two Secrets", w.namespace, got)
 	}

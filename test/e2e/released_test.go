@@ -115,6 +115,9 @@ func (w *world) installReleased() *install {
 	root, err := framework.Root()
 	w.must(err)
 	absent(func() {
+		for crd := range strings.FieldsSeq(w.kubectl("get", "--ignore-not-found", "-f", root+"/config/crd/bases", "-o=name")) {
+			w.kubectl("annotate", crd, "helm.sh/resource-policy-")
+		}
 		for _, what := range []string{"--kustomize=" + root + "/config/crd", "--filename=" + operator.file("current.yaml")} {
 			_, err := w.Run(w.ctx, w.Kubectl("delete", "--ignore-not-found", what)...)
 			w.must(err)

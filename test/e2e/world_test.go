@@ -18,9 +18,6 @@ import (
 	"time"
 	"uuid"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
@@ -110,9 +107,8 @@ func (w *world) deleteNamespace() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.namespace}}
-	if err := client.IgnoreNotFound(w.Client.Delete(ctx, ns)); err != nil {
-		w.t.Errorf("delete namespace %s: %v", w.namespace, err)
+	if err := w.DeleteNamespace(ctx, w.namespace); err != nil {
+		w.t.Error(err)
 	}
 }
 

@@ -17,7 +17,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/rand"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/test/framework"
@@ -54,7 +53,7 @@ func newKustomization(t *testing.T) *kustomization {
 			defer stop()
 			verdict.Diagnose(t, "%s", k.Diagnose(diagnosing, k.namespace))
 		}
-		k.must(client.IgnoreNotFound(k.Client.Delete(ctx, k.namespaceObject())))
+		k.must(k.DeleteNamespace(ctx, k.namespace))
 	})
 	k.checkHealthWith(polling.Options{})
 	return k

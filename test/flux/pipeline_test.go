@@ -135,12 +135,17 @@ func TestFlux_CannotDeleteProtectedCluster(t *testing.T) {
 	k.must(k.manager.WaitForTermination(k.objects(manifest), ssa.WaitOptions{Interval: time.Second, Timeout: timeout}))
 }
 
-func TestDeletionProtection_AllowsNamespaceDeletion(t *testing.T) {
+func TestDeletionProtection_KeepsTheNamespace(t *testing.T) {
 	t.Parallel()
 	k := newKustomization(t)
 	k.reconcile(cluster("replicas: 1, deletionProtection: true"))
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
+	err := k.Client.Delete(ctx, k.namespaceObject())
+	if err == nil || !strings.Contains(err.Error(), "the namespace was not deleted") {
+		t.Fatalf("deleting the namespace returned %v, want a refusal", err)
+	}
+	k.reconcile(cluster("replicas: 1"))
 	k.must(k.Client.Delete(ctx, k.namespaceObject()))
 	k.must(k.AwaitGone(ctx, k.namespaceObject()))
 }

@@ -1,6 +1,7 @@
 package framework
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -28,6 +29,36 @@ func (e *Environment) CreateNamespace(ctx context.Context, name string) error {
 	}}}
 	if err := e.Client.Create(ctx, ns); err != nil {
 		return fmt.Errorf("create namespace %s: %w", name, err)
+	}
+	return nil
+}
+
+// DeleteNamespace begins to delete a namespace, if it exists. If a protected cluster refuses that, it turns the
+// protection off, and retries until admission has seen the change.
+func (e *Environment) DeleteNamespace(ctx context.Context, name string) error {
+	err := retry.OnError(editing, apierrors.IsForbidden, func() error {
+		refusal := e.Client.Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		if !apierrors.IsForbidden(refusal) {
+			return client.IgnoreNotFound(refusal)
+		}
+		return cmp.Or(e.unprotectClusters(ctx, name), refusal)
+	})
+	if err != nil {
+		return fmt.Errorf("delete namespace %s: %w", name, err)
+	}
+	return nil
+}
+
+func (e *Environment) unprotectClusters(ctx context.Context, namespace string) error {
+	var clusters v1alpha1.EtcdClusterList
+	if err := e.Client.List(ctx, &clusters, client.InNamespace(namespace)); err != nil {
+		return fmt.Errorf("list the clusters: %w", err)
+	}
+	off := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"deletionProtection":false}}`))
+	for _, c := range clusters.Items {
+		if err := e.Client.Patch(ctx, &c, off); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("turn off the protection of %s: %w", c.Name, err)
+		}
 	}
 	return nil
 }

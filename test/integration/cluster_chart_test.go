@@ -117,10 +117,10 @@ users: {app: {spec: {allRights: true}}}
 cluster: `
 	const archive, argo = " EtcdArchive=Keep+Delete=false", "\ncommonAnnotations: {argocd.argoproj.io/sync-options: %s}"
 	for cluster, want := range map[string]string{
-		`{spec: {deletionProtection: true}}`:                                               "EtcdCluster=Keep+" + archive,
-		`{spec: {deletionProtection: "{{ .Values.global.protect }}"}}`:                     "EtcdCluster=Keep+" + archive,
-		`{spec: {deletionProtection: true}, annotations: {helm.sh/resource-policy: mine}}`: "EtcdCluster=mine+" + archive,
-		`{spec: {deletionProtection: true}}` + fmt.Sprintf(argo, "Prune=false"):            "EtcdCluster=Keep+Prune=false EtcdArchive=Keep+Prune=false,Delete=false",
+		`{spec: {deletionProtection: true}}`:                                               "EtcdCluster=Keep+Delete=false" + archive,
+		`{spec: {deletionProtection: "{{ .Values.global.protect }}"}}`:                     "EtcdCluster=Keep+Delete=false" + archive,
+		`{spec: {deletionProtection: true}, annotations: {helm.sh/resource-policy: mine}}`: "EtcdCluster=mine+Delete=false" + archive,
+		`{spec: {deletionProtection: true}}` + fmt.Sprintf(argo, "Prune=false"):            "EtcdCluster=Keep+Prune=false,Delete=false EtcdArchive=Keep+Prune=false,Delete=false",
 		`{spec: {deletionProtection: true}}` + fmt.Sprintf(argo, "Delete=confirm"):         "EtcdCluster=Keep+Delete=confirm EtcdArchive=Keep+Delete=confirm",
 		`{spec: {deletionProtection: "false"}}`:                                            "",
 		`{spec: {replicas: 3}}`:                                                            "",

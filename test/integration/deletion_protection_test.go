@@ -49,13 +49,11 @@ func TestDeletionProtection(t *testing.T) {
 	if err := server.Client.Patch(t.Context(), released, client.RawPatch(types.MergePatchType, []byte(off))); err != nil {
 		t.Fatal(err)
 	}
-	for _, object := range []client.Object{plain, released, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}} {
+	for _, object := range []client.Object{plain, released} {
 		if err := server.Client.Delete(t.Context(), object); err != nil {
 			t.Errorf("delete %s: %v", object.GetName(), err)
 		}
 	}
-	eventually(t, "a terminating namespace can be emptied", func(ctx context.Context) bool { return deleteAll(ctx) == nil })
-	absent(t, protected)
 }
 
 func TestDeletionAfterRetain(t *testing.T) {

@@ -160,7 +160,7 @@ func TestProductionSample_IsValidForTheOperator(t *testing.T) {
 	}
 }
 
-// kubectl delete -f continues after a refusal, and only the EtcdCluster is protected.
+// kubectl delete -f continues after a refusal, and would delete the users and the PriorityClass.
 func TestProductionSample_ClusterIsAloneInItsFile(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("../../config/samples/production/*")
