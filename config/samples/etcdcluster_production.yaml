@@ -1,15 +1,15 @@
 # Generated from config/samples/production/ by make generate. Start from that directory instead.
 # Change the lines marked EDIT, apply it, and create the two Secrets that the comment on the EtcdArchive names.
 #
-# WARNING: kubectl delete -f or replace --force -f on this file deletes the Namespace, and with it the cluster, its
-# volumes and the key of its backups, despite deletionProtection. It also deletes the shared PriorityClass.
+# kubectl delete -f or replace --force -f on this file deletes the EtcdUser and the shared PriorityClass.
+# deletionProtection keeps the rest.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: shop # EDIT, in all objects. It is part of the backups' path, so never change it later
   labels:
     pod-security.kubernetes.io/enforce: restricted
-  annotations: # deleting the namespace would delete the volumes, despite deletionProtection
+  annotations: # the namespace also holds retained volumes, and the key of the backups
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     kustomize.toolkit.fluxcd.io/prune: disabled
 ---
@@ -28,6 +28,8 @@ kind: EtcdCluster
 metadata:
   name: production
   namespace: shop
+  annotations: # deleting the Argo CD Application leaves the cluster, instead of hanging on its protection
+    argocd.argoproj.io/sync-options: Delete=false
 spec:
   replicas: 3
   # version: 3.7.5 # EDIT: uncomment it, so that a restore gets the same version. For a running cluster, use its own
