@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/credentials"
+	s3credentials "github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -117,7 +117,7 @@ func (s recipeStore) addReadOnlyUser(name, secret string) {
 	s.administer("create-user", "--access="+name, "--secret="+secret, "--role=user")
 	as := func(name, secret string) *minio.Client {
 		c, err := minio.New(strings.TrimPrefix(s.outside, "http://"), &minio.Options{
-			Creds: credentials.NewStaticV4(name, secret, ""), Region: "us-east-1",
+			Creds: s3credentials.NewStaticV4(name, secret, ""), Region: "us-east-1",
 		})
 		s.must(err)
 		return c
