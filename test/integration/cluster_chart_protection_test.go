@@ -66,8 +66,8 @@ func TestClusterChart_RollbackKeepsAProtectedCluster(t *testing.T) {
 func TestChart_UninstallDeletesCRDsOnlyIfAsked(t *testing.T) {
 	sh := newTerminal(t)
 	const helm = `"$QUORATE_HELM" `
-	upgrade := helm + "upgrade --install quorate " + packaged(t) + " --take-ownership --force-conflicts"
-	sh.run(`kubectl delete -f config/crd/policy && kubectl delete -f config/crd/bases`)
+	upgrade := helm + "upgrade --install quorate " + packaged(t)
+	sh.run("kubectl annotate -f config/crd/bases helm.sh/resource-policy- && kubectl delete -k config/crd")
 	sh.run(upgrade + " && " + helm + "uninstall quorate")
 	sh.await(true, "-f config/crd/bases")
 	sh.run(upgrade + " && " + upgrade + " --set crds.keep=false && " + helm + "uninstall quorate --wait")
