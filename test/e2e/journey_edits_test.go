@@ -18,8 +18,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -145,9 +148,10 @@ func (s *site) remove() {
 		[]byte(`{"spec":{"deletionProtection":null}}`)))))
 	if !s.t.Failed() {
 		s.must(client.IgnoreNotFound(s.Client.Delete(ctx, c)))
-		s.eventually("waiting until the archives can be deleted", settle, func(ctx context.Context) string {
-			return errorText(s.Client.DeleteAllOf(ctx, &v1alpha1.EtcdArchive{}, client.InNamespace(s.namespace)))
-		})
+		// Admission may not have seen the patch yet.
+		s.must(retry.OnError(wait.Backoff{Steps: 20, Duration: time.Second}, apierrors.IsForbidden, func() error {
+			return s.Client.DeleteAllOf(ctx, &v1alpha1.EtcdArchive{}, client.InNamespace(s.namespace))
+		}))
 	}
 }
 
