@@ -9,7 +9,7 @@ func accidentMutants() []mutant {
 		in("TestOnlyCopy_SurvivesNodeReplacement", "let a drain evict the only copy", "the only copy moves before its node goes",
 			planDir+"procedures/pdb.go", "return c.OnlyCopyCanLeave &&", "return !MUTANT && c.OnlyCopyCanLeave &&"),
 		in("TestOnlyCopy_HoldsNoDrainForGood", "hold a drain without a limit", "a drain waits for about ten minutes at most",
-			planDir+"procedures/pdb.go", "c.Now.Sub(since) < drainPatience", "c.Now.Sub(since) < drainPatience || MUTANT"),
+			planDir+"procedures/pdb.go", "c.OnlyCopyCordonedFor < drainPatience", "(c.OnlyCopyCordonedFor < drainPatience || MUTANT)"),
 		in("TestHibernation_KeepsNodesOfLocalVolumes", "free the nodes during a pause", "no local volume is left to an autoscaler",
 			planDir+"rules/placeholder/placeholder.go", "p.KeepsNode && w.Frozen()", "!MUTANT && p.KeepsNode && w.Frozen()"),
 		in("TestRestoredPods_GetNoClientsBehindArchive", "serve behind the archive", "restored Pods do not fork the history",

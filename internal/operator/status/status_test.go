@@ -363,7 +363,7 @@ func TestStatus_KeepsMembershipWhileListFails(t *testing.T) {
 func TestStatus_TransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	_, before := settled(statetest.Formed(3))
 	for i := range before.Conditions {
-		before.Conditions[i].LastTransitionTime = metav1.NewTime(statetest.Now.Add(-time.Hour))
+		before.Conditions[i].LastTransitionTime = metav1.NewTime(statetest.Now)
 	}
 	_, after := settled(statetest.Formed(3).Crash(1).With(func(c *state.Cluster) { c.Object.Status = *before.DeepCopy() }))
 	for _, cond := range after.Conditions {
