@@ -8,3 +8,7 @@ var DeletionNotProtected = row(Cause{
 	Action: action("Install them with the CRDs from the operator's release: kubectl apply --server-side -f " +
 		"quorate-crds.yaml"),
 })
+
+// ArchiveNotProtected is a protected cluster with an annotation that confirms the deletion of an existing archive.
+var ArchiveNotProtected = DeletionNotProtected.variant(
+	"spec.deletionProtection is set, but an annotation allows the deletion of EtcdArchive %s", NoAction)

@@ -66,3 +66,15 @@ func missingArchiveProblems(c *state.Cluster) reasons.Problems {
 				reasons.ShellQuote(name))),
 	}
 }
+
+// unprotectedArchiveProblems reports that a confirmed deletion has not happened, or that the archive was created again.
+// The confirmation would otherwise lift the archive's protection unnoticed.
+func unprotectedArchiveProblems(c *state.Cluster) reasons.Problems {
+	name := c.Object.Annotations[v1alpha1.AnnotationRetiredArchive]
+	if !ptr.Deref(c.Object.Spec.DeletionProtection, false) || c.Archives[name] != c.Object.Name {
+		return nil
+	}
+	return reasons.Problems{reasons.ArchiveNotProtected.With(name).About(name).Then(fmt.Sprintf(
+		"To protect it again, run kubectl -n %s annotate etcdclusters.quorate.dev %s %s-", c.Object.Namespace,
+		c.Object.Name, v1alpha1.AnnotationRetiredArchive))}
+}
