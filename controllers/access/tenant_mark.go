@@ -8,20 +8,17 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// annotationTenantCAs lists, on the Secret of the client CA, those of its CAs that may have signed for a tenant. It
-// repeats a part of the Secret NAME-root-user, which the CA can outlive.
-const annotationTenantCAs = "quorate.dev/tenant-cas"
-
-// markedTenantCAs returns the IDs in annotationTenantCAs. The Secret may be nil.
+// markedTenantCAs returns the IDs in certs.AnnotationTenantCAs. The Secret may be nil.
 func markedTenantCAs(ca *corev1.Secret) []string {
 	if ca == nil {
 		return nil
 	}
-	return strings.Fields(ca.Annotations[annotationTenantCAs])
+	return strings.Fields(ca.Annotations[certs.AnnotationTenantCAs])
 }
 
 // rebuildRecordFromMark stands in for a lost Secret NAME-root-user if a current client CA is marked. As after any loss
@@ -41,7 +38,7 @@ func (r *Reconciler) markTenantCAs(ctx context.Context, o observation, record jo
 		return nil
 	}
 	marked := o.caSecret.DeepCopy()
-	metadata.SetAnnotation(marked, annotationTenantCAs, strings.Join(ids, " "))
+	metadata.SetAnnotation(marked, certs.AnnotationTenantCAs, strings.Join(ids, " "))
 	if err := r.Client.Update(ctx, marked); err != nil {
 		return fmt.Errorf("annotate Secret %s: %w", marked.Name, err)
 	}

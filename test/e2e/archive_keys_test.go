@@ -10,9 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/minio/minio-go/v7"
-	s3credentials "github.com/minio/minio-go/v7/pkg/credentials"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -115,18 +112,20 @@ func TestExamples_SecondSite(t *testing.T) {
 func (s recipeStore) addReadOnlyUser(name, secret string) {
 	s.t.Helper()
 	s.administer("create-user", "--access="+name, "--secret="+secret, "--role=user")
-	as := func(name, secret string) *minio.Client {
-		c, err := minio.New(strings.TrimPrefix(s.outside, "http://"), &minio.Options{
-			Creds: s3credentials.NewStaticV4(name, secret, ""), Region: "us-east-1",
-		})
+	put := func(user, path, body string) string {
+		status, err := s.Run(s.ctx, "curl", "--silent", "--output", os.DevNull, "--write-out", "%{http_code}",
+			"--aws-sigv4", "aws:amz:us-east-1:s3", "--user", user, "--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+			"--request", "PUT", "--data-binary", body, s.outside+path)
 		s.must(err)
-		return c
+		return status
 	}
-	s.must(as("test", "testsecret").SetBucketPolicy(s.ctx, "backups", fmt.Sprintf(`{"Version": "2012-10-17", "Statement": [
+	policy := fmt.Sprintf(`{"Version": "2012-10-17", "Statement": [
 		{"Effect": "Allow", "Principal": %[1]q, "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::backups"},
-		{"Effect": "Allow", "Principal": %[1]q, "Action": "s3:GetObject", "Resource": "arn:aws:s3:::backups/*"}]}`, name)))
-	_, err := as(name, secret).PutObject(s.ctx, "backups", "probe", strings.NewReader("x"), 1, minio.PutObjectOptions{})
-	if minio.ToErrorResponse(err).Code != "AccessDenied" {
-		s.t.Fatalf("a write of the read-only user returns %v", err)
+		{"Effect": "Allow", "Principal": %[1]q, "Action": "s3:GetObject", "Resource": "arn:aws:s3:::backups/*"}]}`, name)
+	if status := put("test:testsecret", "/backups?policy=", policy); !strings.HasPrefix(status, "2") {
+		s.t.Fatalf("setting the bucket policy returns %s", status)
+	}
+	if status := put(name+":"+secret, "/backups/probe", "x"); status != "403" {
+		s.t.Fatalf("a write of the read-only user returns %s", status)
 	}
 }

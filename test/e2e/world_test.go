@@ -18,7 +18,6 @@ import (
 	"time"
 	"uuid"
 
-
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
 )
