@@ -142,6 +142,18 @@ func (idx *LineageIndex) addDenied(name string) {
 // nameRange is a half-open range of object names.
 type nameRange struct{ from, to string }
 
+// skipOthers is the store.Skip for listing only this range of segments.
+func (r nameRange) skipOthers(name string) string {
+	switch {
+	case name < r.from:
+		return r.from
+	case name >= r.to:
+		return logname.SegmentDir + "~" // after every revision
+	default:
+		return ""
+	}
+}
+
 func summarizedBy(lineage, summary string) nameRange {
 	if s, ok := logname.ParseSegment(summary); ok {
 		const begin = "%s" + logname.SegmentDir + "%016d"
