@@ -162,7 +162,7 @@ func TestKeys_ExposedDataThatNeverExpires(t *testing.T) {
 	})
 }
 
-// Retention deletes a copy's description first. If it is killed then, a restore prefers that copy to its replacement.
+// A restore prefers a copy that has lost its description to its replacement.
 func TestKeys_ExposedCopyWithoutDescription(t *testing.T) {
 	inWorld(t, 0, false, false, func(w *world) {
 		plain := w.readableWith()[0]

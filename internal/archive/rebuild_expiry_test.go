@@ -134,3 +134,41 @@ func TestExpire_HeldCopyKeepsItsLog(t *testing.T) {
 		t.Errorf("the archive has %+v (%v), want everything from the held copy on, and no older log", spans, err)
 	}
 }
+
+// dyingStore fails after its first deletion.
+type dyingStore struct {
+	memoryStore
+	dead bool
+}
+
+func (s *dyingStore) Delete(ctx context.Context, name string) error {
+	if s.dead {
+		return context.Canceled
+	}
+	s.dead = true
+	return s.memoryStore.Delete(ctx, name)
+}
+
+func TestExpire_KilledWhileDeletingReplacedCopy(t *testing.T) {
+	t.Parallel()
+	ctx, storage := t.Context(), memoryStore{}
+	old := Full{Revision: 5, Sum: sumOf([]byte("a")), Size: 1, Taken: day(1)}
+	replacement := Full{Revision: 5, Sum: sumOf([]byte("b")), Size: 1, Taken: day(2)}
+	for _, f := range []Full{old, replacement} {
+		storage[f.Name()] = []byte("a copy")
+		proof := report.Proof{Full: f.Name(), Revision: f.Revision, At: f.Taken}
+		if err := errors.Join(writeJSON(ctx, storage, f.descriptionName(), f), writeJSON(ctx, storage, proofName(proof), proof)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := Expire(ctx, &dyingStore{memoryStore: storage}, KeyChecks{}, day(9), time.Hour); !errors.Is(err, context.Canceled) {
+		t.Fatalf("the first run ended with %v", err)
+	}
+	if _, err := Expire(ctx, storage, KeyChecks{}, day(9), time.Hour); err != nil {
+		t.Fatal(err)
+	}
+	idx, err := ReadIndex(ctx, storage)
+	if path, unavailable := idx.PathTo(5); err != nil || len(idx.Fulls) != 1 || path.Full.Name() != replacement.Name() {
+		t.Errorf("%v are left, and a restore uses %s (%v, %v)", namesOf(idx.Fulls), path.Full.Name(), err, unavailable)
+	}
+}
