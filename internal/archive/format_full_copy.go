@@ -24,6 +24,8 @@ func TakeFull(ctx context.Context, client *clientv3.Client, from clientv3.Mainte
 	if err != nil {
 		return Full{}, fmt.Errorf("take a snapshot: %w", err)
 	}
+	// The first part has arrived, so the copy has no later write, however long the rest takes.
+	taken := clock.Now(ctx).UTC().Truncate(time.Millisecond)
 	if err := saveFile(snapshot.Snapshot, path); err != nil {
 		return Full{}, fmt.Errorf("take a snapshot: %w", err)
 	}
@@ -34,7 +36,7 @@ func TakeFull(ctx context.Context, client *clientv3.Client, from clientv3.Mainte
 	if f.Sum, err = verifyChecksum(path); err != nil {
 		return f, err
 	}
-	f.Taken, f.Etcd = clock.Now(ctx).UTC().Truncate(time.Millisecond), snapshot.Version
+	f.Taken, f.Etcd = taken, snapshot.Version
 	if f.Etcd == "" { // etcd 3.5 does not record it
 		f.Etcd, err = releaseOf(ctx, client)
 	}

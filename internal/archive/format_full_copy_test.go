@@ -4,10 +4,15 @@ import (
 	"context"
 	"errors"
 	"io"
+	"os"
 	"path/filepath"
 	"testing"
 	"testing/iotest"
+	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -117,5 +122,41 @@ func TestFetchFull_UnwritableTargetIsNotDamage(t *testing.T) {
 	err := fetchFull(t.Context(), storage, f, filepath.Join(t.TempDir(), "absent", "full.db"), false)
 	if err == nil || errors.As(err, new(*Damaged)) {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+// slowMember takes a second to begin its snapshot, and a minute for each part.
+type slowMember struct {
+	clientv3.Maintenance
+	content io.Reader
+	now     time.Time
+}
+
+func (m *slowMember) SnapshotWithVersion(context.Context) (*clientv3.SnapshotResponse, error) {
+	m.now = m.now.Add(time.Second)
+	return &clientv3.SnapshotResponse{Snapshot: io.NopCloser(m), Version: "3.6.0"}, nil
+}
+
+func (m *slowMember) Read(b []byte) (int, error) {
+	m.now = m.now.Add(time.Minute)
+	return m.content.Read(b)
+}
+
+func TestTakeFull_DatedWhenItsStateIsFixed(t *testing.T) {
+	t.Parallel()
+	storage, stored := smallCopy(t)
+	path := filepath.Join(t.TempDir(), "member.db")
+	if err := fetchFull(t.Context(), storage, stored, path, false); err != nil {
+		t.Fatal(err)
+	}
+	content, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = content.Close() }()
+	member := &slowMember{content: content, now: day(1)}
+	f, err := TakeFull(clock.With(t.Context(), func() time.Time { return member.now }), nil, member, path+".copy")
+	if want := day(1).Add(time.Second); err != nil || !f.Taken.Equal(want) {
+		t.Errorf("the copy is dated %s (%v), want %s", f.Taken, err, want)
 	}
 }
