@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"errors"
 	"reflect"
 	"slices"
 	"strings"
@@ -86,5 +87,32 @@ func TestExpiredUsers_KeepsWhatNoCopyHas(t *testing.T) {
 	idx.users = []Users{needed} // a locked bucket deletes a mark later than its object
 	if !idx.hasExpiredEarlier(absorbed.Name(), 5) || idx.hasExpiredEarlier(needed.Name(), 5) {
 		t.Error("only the mark of a deleted object must expire")
+	}
+}
+
+func TestPlanNextCopy_UsersAtHashAreDamaged(t *testing.T) {
+	t.Parallel()
+	w, err := NewSegmentWriter()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n := int64(2); n <= 4; n++ {
+		err = errors.Join(err, w.AddRevision(Revision{Number: n, Time: day(1), Events: []Event{{Record: []byte("x")}}}))
+	}
+	if err = errors.Join(err, w.AddHash(Hash{Revision: 3})); err != nil {
+		t.Fatal(err)
+	}
+	s, content, err := w.Seal()
+	if err != nil {
+		t.Fatal(err)
+	}
+	copies := []Full{{Revision: 1, Authentication: 2, Size: 1}}
+	users := []Users{{Revision: 2, Authentication: 7, Sum: "a"}, {Revision: 4, Authentication: 8, Sum: "b"}}
+	for damaged, want := range map[string]int64{"": 3, users[0].Name(): 4} {
+		idx := LineageIndex{Fulls: copies, described: copies, Segments: []Segment{s}, users: users}.withoutObjects(damaged)
+		path, hash, err := idx.planNextCopy(t.Context(), memoryStore{s.Name(): content}, copies[0])
+		if err != nil || path.Revision != want || (hash != nil) != (want == 3) {
+			t.Errorf("without %q: revision %d and hash %v (%v), want revision %d", damaged, path.Revision, hash, err, want)
+		}
 	}
 }
