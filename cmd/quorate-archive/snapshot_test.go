@@ -2,13 +2,20 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -46,6 +53,36 @@ func TestSnapshot_OpensEachOlderObjectOnce(t *testing.T) {
 		}
 		if copies := slices.DeleteFunc(older, func(name string) bool { return !strings.Contains(name, "/full/") || opened[name] == 0 }); len(copies) != 5 {
 			w.fail("the keys of %d older copies are checked, want 5", len(copies))
+		}
+	})
+}
+
+// failingCopies cannot open the full copies of one lineage.
+type failingCopies struct {
+	store.Store
+	lineage string
+}
+
+func (f failingCopies) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+	if strings.HasPrefix(name, f.lineage) && strings.HasSuffix(name, ".db.zst") {
+		return nil, os.ErrDeadlineExceeded
+	}
+	return f.Store.Open(ctx, name)
+}
+
+func TestSnapshot_ReportedIfExposureIsUnknown(t *testing.T) {
+	inWorld(t, 0, false, true, func(w *world) {
+		own, earlier := w.report().Lineage, archive.NewLineage(2, "", 0, time.Now().Add(-48*time.Hour)).ID
+		w.kill("archiver")
+		w.must(os.CopyFS(filepath.Join(w.dir, earlier, "full"), os.DirFS(filepath.Join(w.dir, own, "full"))))
+		directory, err := store.NewDirectory(w.dir)
+		w.must(err)
+		storage, err := driver.Encrypt(failingCopies{directory, earlier}, w.secret)
+		w.must(err)
+		request := snapshotRequest{connect: w.etcd.connect, schedule: true, point: archive.NamedBackup{Name: "b", ID: "1"}}
+		made, err := w.keeper(t.TempDir()).runSnapshot(w.t.Context(), storage, request)
+		if !errors.Is(err, os.ErrDeadlineExceeded) || made == nil || made.Problem == "" || made.Exposed != (report.Exposed{Unknown: true}) {
+			w.fail("the report is %+v, and the error is %v", made, err)
 		}
 	})
 }

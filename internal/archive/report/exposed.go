@@ -10,6 +10,8 @@ const RetiredSuffix = ".retired"
 
 // Exposed describes the objects that are plain although the archive has a key, or that a retired key opens.
 type Exposed struct {
+	// Unknown means that the search failed, so that the other fields say nothing.
+	Unknown bool `json:"unknown,omitempty"`
 	// Newest means that a new full copy must replace some, and Expiring that retention has yet to delete some.
 	Newest   bool `json:"newest,omitempty"`
 	Expiring bool `json:"expiring,omitempty"`

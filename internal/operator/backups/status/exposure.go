@@ -18,7 +18,7 @@ const exposedPrefix = "Some backups are unencrypted or readable with a retired k
 // Invariant: only a listing without them ends the message, because users delete the retired key when it is gone.
 func (v archiveView) exposure() string {
 	// A report that was rebuilt from the status, after the Pod of a snapshot was deleted, has no size.
-	if r := v.Report; r == nil || r.From.IsZero() || r.Bytes == 0 {
+	if r := v.Report; r == nil || r.From.IsZero() || r.Bytes == 0 || r.Exposed.Unknown {
 		return v.previousExposure()
 	}
 	var parts []string

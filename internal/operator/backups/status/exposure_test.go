@@ -28,6 +28,7 @@ func TestExposure_EndsOnlyWithAListing(t *testing.T) {
 		{"tested", listed(report.Exposed{Expiring: true, Replaced: now}), dated},
 		{"the archiver is down", nil, dated},
 		{"it has not listed the storage", &report.Report{State: report.State{Lineage: "l", Until: now}}, dated},
+		{"the search has failed", listed(report.Exposed{Unknown: true}), dated},
 		{"the Pod of the snapshot is gone", reported(0, ""), dated},
 		{
 			"some never expire", listed(report.Exposed{Backups: report.Group{First: "v1.2", Count: 3}, Lineages: report.Group{First: "old", Count: 1}}),
