@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -54,6 +55,24 @@ func TestSnapshots_ContinueBesideHungJob(t *testing.T) {
 		w.run(3)
 		if ready = w.condition(v1alpha1.ConditionReady); strings.Contains(ready.Message, "Job") || len(s.lineages) != 1 {
 			t.Errorf("with %d lineages, Ready is %+v", len(s.lineages), ready)
+		}
+	}
+}
+
+func TestSnapshots_LateJobHangsToo(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.schedule("@hourly")
+	w.archiving().freezeNextJob()
+	w.hangs = true
+	for _, step := range []struct {
+		after time.Duration
+		want  int
+	}{{110 * time.Minute, 1}, {20 * time.Minute, 2}, {2 * time.Hour, 2}} {
+		w.run(int(step.after / tick))
+		late := slices.DeleteFunc(w.runs(), func(j batchv1.Job) bool { return !strings.Contains(j.Name, "-late-") })
+		if len(late) != step.want {
+			t.Fatalf("at %s, the operator has started %d Jobs, want %d", w.now, len(late), step.want)
 		}
 	}
 }
