@@ -23,7 +23,7 @@ type descriptionCache struct {
 }
 
 func (r *descriptionCache) Open(ctx context.Context, name string) (io.ReadCloser, error) {
-	if !strings.HasSuffix(name, describeSuffix) {
+	if !strings.HasSuffix(name, describeSuffix) || strings.Contains(name, leaseDir) { // the lock would serialize those
 		return r.Store.Open(ctx, name)
 	}
 	r.mu.Lock()

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	bolt "go.etcd.io/bbolt"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -18,6 +19,9 @@ import (
 // fallbackTTL is the TTL of a lease that ended, or whose cluster did, before the archiver could ask for it. Most are
 // locks, which a longer one would keep from their next holder.
 const fallbackTTL = 60
+
+// lateTTLReaders is how many objects with late TTLs are read at the same time.
+const lateTTLReaders = 16
 
 // writeLeases records the leases of all keys. Without its lease, a key would never expire.
 func (f *folding) writeLeases(ctx context.Context) error {
@@ -66,24 +70,41 @@ func (f *folding) findDoubtfulLeases(base *bolt.Bucket) map[int64]int64 {
 
 // readLateTTLs looks up the doubtful leases. A lost object does not prevent a restore, which counts its leases.
 func (f *folding) readLateTTLs(ctx context.Context, doubtful map[int64]int64) error {
-	for _, name := range f.path.lateTTLs {
+	for names := range slices.Chunk(f.path.lateTTLs, lateTTLReaders) {
 		if len(doubtful) == 0 {
 			break
 		}
-		var late lateTTLs
-		if err := readJSON(ctx, f.storage, name, &late); err != nil && !errors.As(err, new(*Damaged)) {
+		objects, err := f.fetchLateTTLs(ctx, names)
+		if err != nil {
 			return err
 		}
-		for id, seconds := range late.Seconds {
-			if _, wanted := doubtful[id]; wanted {
-				f.leases[id] = seconds
-			}
-			if seconds > 0 {
-				delete(doubtful, id)
+		for _, late := range objects {
+			for id, seconds := range late.Seconds {
+				if _, wanted := doubtful[id]; wanted {
+					f.leases[id] = seconds
+				}
+				if seconds > 0 {
+					delete(doubtful, id)
+				}
 			}
 		}
 	}
 	return nil
+}
+
+// fetchLateTTLs reads objects in parallel, and returns them in order.
+func (f *folding) fetchLateTTLs(ctx context.Context, names []string) ([]lateTTLs, error) {
+	objects := make([]lateTTLs, len(names))
+	group, ctx := errgroup.WithContext(ctx)
+	for i, name := range names {
+		group.Go(func() error {
+			if err := readJSON(ctx, f.storage, name, &objects[i]); !errors.As(err, new(*Damaged)) {
+				return err
+			}
+			return nil
+		})
+	}
+	return objects, group.Wait()
 }
 
 // LeaseWarning is a suffix for the description of the restored state; "" if every TTL is known.

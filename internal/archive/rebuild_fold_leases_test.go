@@ -1,9 +1,14 @@
 package archive
 
 import (
+	"context"
 	"errors"
+	"io"
+	"maps"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	bolt "go.etcd.io/bbolt"
 
@@ -61,4 +66,37 @@ func TestWriteLeases_InOrder(t *testing.T) {
 	if err := f.writeLeases(t.Context()); err != nil || f.out.tx.ID() != before {
 		t.Errorf("it took %d commits (%v), want none", f.out.tx.ID()-before, err)
 	}
+}
+
+// distantStore takes a second to open an object.
+type distantStore struct{ memoryStore }
+
+func (s distantStore) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+	time.Sleep(time.Second)
+	return s.memoryStore.Open(ctx, name)
+}
+
+func TestReadLateTTLs_ParallelAndBounded(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const target, lastRead, last = 1500, 2500, 4000
+		storage := memoryStore{}
+		for n := int64(1); n <= last; n++ { // each has the TTL of one lease, whose ID is the revision
+			if err := WriteLateTTLs(t.Context(), storage, n, map[int64]int64{n: 3600}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		idx, err := ReadIndex(t.Context(), storage)
+		idx.Fulls, idx.Segments = []Full{{Revision: 1, Size: 1}}, []Segment{{First: 2, Last: last}}
+		path, unavailable := idx.PathTo(target)
+		if err = errors.Join(err, unavailable); err != nil {
+			t.Fatal(err)
+		}
+		f, began := &folding{storage: CacheDescriptions(distantStore{storage}), path: path, leases: map[int64]int64{}}, time.Now()
+		err = f.readLateTTLs(t.Context(), map[int64]int64{1: 0, target: 0, lastRead: 0, lastRead + 1: 0})
+		want := map[int64]int64{1: 3600, target: 3600, lastRead: 3600}
+		if took := time.Since(began); err != nil || !maps.Equal(f.leases, want) || took > 3*time.Minute {
+			t.Errorf("it found %v in %s (%v), want %v", f.leases, took, err, want)
+		}
+	})
 }
