@@ -17,7 +17,7 @@ import (
 var commandWords = strings.Fields(`kubectl annotate apply create delete describe drain edit exec get label logs patch
 	rollout scale taint uncordon
 	certificaterequest configmap deployment etcdarchive etcdbackup etcduser etcdusers events job node nodes pod pods
-	poddisruptionbudget pv pvc resourcequota secret service storageclass volumeattachments
+	pdb poddisruptionbudget pv pvc resourcequota secret service storageclass volumeattachments
 	quorate adopt archive backup certificates check compact ctl explain hibernate list pause recover renew replace report
 	restart restore resume status top undelete wake`)
 
