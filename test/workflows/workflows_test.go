@@ -86,7 +86,7 @@ func TestWorkflows_TargetsExist(t *testing.T) {
 
 func TestWorkflows_RunEveryCheck(t *testing.T) {
 	check := regexp.MustCompile(`^(bench|browser|chaos|conformance|e2e|govulncheck|lint|race|sim|test|unit|verify)(-|$)`)
-	partOf := map[string]string{"chaos-takeover": "chaos", "e2e-flux": "e2e-full", "test-azure": "e2e-full"}
+	partOf := map[string]string{"browser-fixtures": "browser", "chaos-takeover": "chaos", "e2e-flux": "e2e-full", "test-azure": "e2e-full"}
 	run := called(t)
 	for _, target := range targets(t, "WHAT=all") {
 		if check.MatchString(target) && run[target] == "" && run[partOf[target]] == "" {
