@@ -72,7 +72,8 @@ func TestManifests_InheritedLabelOnEveryObject(t *testing.T) {
 func TestManifests_OnlyTheClientSecretIsOfferedToCopiers(t *testing.T) {
 	t.Parallel()
 	const copies = "reflector.v1.k8s.emberstack.com/reflection-allowed"
-	c := newWorld(t).create("demo", spec(1, authentication(v1alpha1.AuthenticationEnabled), func(s *v1alpha1.EtcdClusterSpec) {
+	c := newWorld(t).create("demo", spec(1, func(s *v1alpha1.EtcdClusterSpec) {
+		s.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
 		s.InheritedMetadata = &v1alpha1.InheritedMetadata{Annotations: map[string]string{copies: "true", "team": "shop"}}
 	}))
 	c.ready()
