@@ -53,7 +53,8 @@ func FromMembers[T any](pods []corev1.Pod, read func(*corev1.Pod) (T, error)) ([
 			if errors.Is(err, context.DeadlineExceeded) {
 				err = fmt.Errorf("%s did not answer in time", pod.Name)
 			}
-			if failed[i] = err; err == nil {
+			failed[i] = err
+			if err == nil {
 				results = append(results, result)
 			}
 		})
