@@ -10,6 +10,8 @@ func accidentMutants() []mutant {
 			planDir+"procedures/pdb.go", "return c.OnlyCopyCanLeave &&", "return !MUTANT && c.OnlyCopyCanLeave &&"),
 		in("TestOnlyCopy_HoldsNoDrainForGood", "hold a drain without a limit", "a drain waits for about ten minutes at most",
 			planDir+"procedures/pdb.go", "c.OnlyCopyCordonedFor < drainPatience", "(c.OnlyCopyCordonedFor < drainPatience || MUTANT)"),
+		in("TestOnlyCopy_SurvivesNodeReplacement", "reuse the name under a drain", "a drain sees that the Pod is gone",
+			planDir+"rules/scale/scale.go", "c.DrainRetriesWithin; left > 0", "c.DrainRetriesWithin; !MUTANT && left > 0"),
 		in("TestHibernation_KeepsNodesOfLocalVolumes", "free the nodes during a pause", "no local volume is left to an autoscaler",
 			planDir+"rules/placeholder/placeholder.go", "p.KeepsNode && w.Frozen()", "!MUTANT && p.KeepsNode && w.Frozen()"),
 		in("TestRestoredPods_GetNoClientsBehindArchive", "serve behind the archive", "restored Pods do not fork the history",
