@@ -61,18 +61,15 @@ func (o observation) absentUsers(earlier map[types.NamespacedName]bool) map[type
 }
 
 // dataIsReplaced reports whether a restore or recovery is replacing etcd's data, or has done so since its users were
-// last read.
+// last read. A restarted operator has read none, and so relies on the status.
 func (o observation) dataIsReplaced() bool {
-	return IsReplacingData(o.cluster) ||
-		(o.store != nil && metadata.FormatID(o.store.ClusterID) != ptr.Deref(o.cluster.Status.ClusterID, ""))
-}
-
-// IsReplacingData reports whether the status shows that a restore or recovery is replacing etcd's data. A restarted
-// operator knows no more than that.
-func IsReplacingData(c *v1alpha1.EtcdCluster) bool {
-	available := ptr.Deref(meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable), metav1.Condition{})
-	recovering := c.Status.QuorumLoss != nil && ptr.Deref(c.Status.QuorumLoss.Recovering, false)
-	return available.Reason == v1alpha1.ReasonRestoring || recovering
+	s := o.cluster.Status
+	available := ptr.Deref(meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable), metav1.Condition{})
+	recovering := s.QuorumLoss != nil && ptr.Deref(s.QuorumLoss.Recovering, false)
+	if available.Reason == v1alpha1.ReasonRestoring || recovering {
+		return true
+	}
+	return o.store != nil && metadata.FormatID(o.store.ClusterID) != ptr.Deref(s.ClusterID, "")
 }
 
 // withoutUsers returns a copy of the grants, because other controllers read the ledger's.

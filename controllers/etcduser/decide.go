@@ -176,8 +176,6 @@ func decideIfWaitingForCluster(u *v1alpha1.EtcdUser, seen observation) (decision
 		if is := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); is != nil {
 			ready.Message += ": " + is.Reason
 		}
-	case permissions.HasAuthentication(c) && access.IsReplacingData(c):
-		ready.Message = "the user is waiting for " + cluster + ": a restore or recovery is replacing its data"
 	case seen.grant != nil:
 		// The cluster is about to publish its CA, or to record it as a CA that signs for users with limited permissions.
 		return decision{}, seen.clientCA == nil ||

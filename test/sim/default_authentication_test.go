@@ -73,7 +73,8 @@ func TestRestore_UserNotReadyBeforeEtcdHasIt(t *testing.T) {
 					t.Fatalf("the user is Ready, but etcd lacks it:\n%s", describeStatus(w.cluster()))
 				}
 				sawRestoredData = sawRestoredData || (serves && !known)
-				if restarts && !known && (serves || !w.truth().quorate) {
+				// An operator that is killed after each reconcile never reports the stop, so the restarts begin after that.
+				if restarts && !known && (serves || w.conditionReason(v1alpha1.ConditionAvailable) == v1alpha1.ReasonRestoring) {
 					w.restart(0)
 				}
 				return serves && ready
