@@ -49,7 +49,9 @@ func TestOperator_MovesToAnotherNamespace(t *testing.T) {
 	paused.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = nil })
 	paused.ready()
 
-	// With a manifest, the plugin uses no CronJob.
+	// With a manifest, the plugin uses no CronJob. It would prefer the default namespace's Deployment, even a stopped one.
+	w.renameSharedOperatorContainer("hidden")
+	defer w.renameSharedOperatorContainer("manager")
 	manifest := filepath.Join(t.TempDir(), "archive.yaml")
 	w.must(os.WriteFile(manifest, []byte(w.kubectl("get", "etcdarchive", "demo", "-o", "yaml")), 0o600))
 	image := w.operatorPodIn(platform.namespace).Spec.Containers[0].Image
@@ -65,6 +67,12 @@ func TestOperator_MovesToAnotherNamespace(t *testing.T) {
 		t.Log(err)
 		return ""
 	})
+}
+
+func (w *world) renameSharedOperatorContainer(name string) {
+	w.t.Helper()
+	w.kubectl("--namespace="+framework.OperatorNamespace, "patch", "deployment", framework.OperatorDeployment, "--type=json",
+		"-p", `[{"op": "replace", "path": "/spec/template/spec/containers/0/name", "value": "`+name+`"}]`)
 }
 
 // copyOperator returns the shared operator's objects for this namespace.
