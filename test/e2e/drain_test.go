@@ -186,7 +186,9 @@ func drainSingleMember(c *cluster) {
 	})
 	writing.continues()
 	c.sameCluster(before)
-	c.onlyVolumesOfMembers()
+	if before.Spec.Storage.Ephemeral == nil {
+		c.onlyVolumesOfMembers()
+	}
 	writing.nothingLost()
 	writing.gapAtMost(tolerable)
 }
