@@ -22,6 +22,7 @@
   while (texts.nextNode()) {
     const text = texts.currentNode, parent = text.parentElement;
     if (!text.data.trim() || parent.closest(".unseen, .skip, noscript")) continue;
+    if (parent.closest("details:not([open])") && !parent.closest("summary")) continue; // it has a box, but is not drawn
     const name = text.data.trim().slice(0, 40);
     const [a, b] = [colour(getComputedStyle(parent).color).light, behind(parent)].sort((x, y) => y - x);
     if ((a + 0.05) / (b + 0.05) < 4.5) complaints.push(`"${name}" has a contrast of ${((a + 0.05) / (b + 0.05)).toFixed(1)}`);

@@ -112,19 +112,19 @@ func forbid(t *testing.T, text string, words ...string) {
 	}
 }
 
-// idleNode returns the node of a member on which neither the operator nor the archiver runs.
+// idleNode returns the node of a member on which the archiver does not run. The operator has a standby.
 func idleNode(t *testing.T) string {
 	t.Helper()
 	nodes := func(args ...string) string {
 		return kubectl(t, append([]string{"get", "pods", "-o", "jsonpath={.items[*].spec.nodeName}"}, args...)...)
 	}
-	busy := nodes("-n", "quorate-system") + nodes("-l", "app.kubernetes.io/component=archiver")
+	busy := nodes("-l", "app.kubernetes.io/component=archiver")
 	for node := range strings.FieldsSeq(nodes("-l", "app.kubernetes.io/component=member")) {
 		if !strings.Contains(busy, node) {
 			return node
 		}
 	}
-	t.Fatalf("every member shares its node with the operator or the archiver: %s", busy)
+	t.Fatalf("every member shares its node with the archiver: %s", busy)
 	return ""
 }
 
@@ -154,12 +154,12 @@ func TestKubernetes_PageFollowsFaults(t *testing.T) {
 	forbid(t, text, "Nothing")
 
 	scaleOperator(t, "0")
-	t.Cleanup(func() { scaleOperator(t, "1") })
+	t.Cleanup(func() { scaleOperator(t, "2") })
 	text = expect(ctx, t, "operator-down", "(!) "+demo+": Action required: the operator is not responding",
 		"2 of 3 healthy", "Backups not checked", "Last reported: ")
 	forbid(t, text, "Nothing")
 
 	command(t, "", "node", "start", node)
-	scaleOperator(t, "1")
+	scaleOperator(t, "2")
 	forbid(t, expect(ctx, t, "back", "demo: Nothing", "all 3 healthy"), "(!)", "Last reported")
 }
