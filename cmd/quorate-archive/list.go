@@ -33,7 +33,8 @@ func list(ctx context.Context, fs *commandLine) error {
 		return fmt.Errorf("-o %s is not supported: use text or json", *format)
 	}
 	found, err := at.contents(ctx)
-	if errors.As(err, new(nothingStored)) && at.Folder != "" && *format == "text" {
+	_, empty := errors.AsType[nothingStored](err)
+	if empty && at.Folder != "" && *format == "text" {
 		fmt.Println(err) // scripts look at places where nothing was stored yet
 		return nil
 	}

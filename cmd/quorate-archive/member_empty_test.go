@@ -76,7 +76,9 @@ func TestList_EmptyFolderWithCredentialsForOneNamespace(t *testing.T) {
 		at := place{driver.Place{
 			Destination: v1alpha1.ArchiveDestination{S3: &to}, Folder: folder, Credentials: storetest.S3Secret(t, "test"),
 		}}
-		if _, err := at.contents(t.Context()); err == nil || errors.As(err, new(nothingStored)) != empty {
+		_, err := at.contents(t.Context())
+		_, nothing := errors.AsType[nothingStored](err)
+		if err == nil || nothing != empty {
 			t.Errorf("the listing of %q ends with %v", folder, err)
 		}
 	}

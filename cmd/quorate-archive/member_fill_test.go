@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -32,7 +31,7 @@ func TestAwaitQuiet_ReportsRunningArchiverOnceThenWaits(t *testing.T) {
 			time.AfterFunc(at, func() { create(head) })
 		}
 		time.AfterFunc(runs, func() { create(shutDown) })
-		if err := awaitQuiet(t.Context(), storage, work); !errors.As(err, new(*archive.StillWritten)) {
+		if err := awaitQuiet(t.Context(), storage, work); !archive.IsStillWritten(err) {
 			t.Errorf("the first attempt gives the error %v", err)
 		}
 		err = awaitQuiet(t.Context(), storage, work)

@@ -145,7 +145,7 @@ func TestVolume_Measure(t *testing.T) {
 	}
 	surveyed := func(v volume) *report.Space {
 		r := &reporter{survey: func(context.Context) (report.Report, bool, error) {
-			return report.Report{State: report.State{Lineage: "a"}}, false, nil
+			return report.Report{Lineage: "a"}, false, nil
 		}}
 		v.addSpaceTo(r, folder)
 		found, _, err := r.survey(t.Context())

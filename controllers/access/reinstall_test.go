@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
@@ -30,7 +29,7 @@ func TestDefault_StaysOffForAnHourAfterLastUserWithoutCommonName(t *testing.T) {
 		"nothing happens":       func(*operator) {},
 		"the operator restarts": (*operator).restart,
 		"its Secret is deleted": func(o *operator) {
-			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: jobs.RootUserName("demo")}}
+			secret := &corev1.Secret{Namespace: "shop", Name: jobs.RootUserName("demo")}
 			if err := o.api.Delete(o.t.Context(), secret); err != nil {
 				o.t.Fatal(err)
 			}

@@ -3,7 +3,6 @@ package access
 import (
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -32,7 +31,7 @@ func ca(name string) state.CA { return state.CA{ID: name, Certificates: []string
 
 // user is NAMESPACE.NAME. Without a prefix it asks for full access.
 func user(name string, prefixes ...v1alpha1.KeyPrefix) v1alpha1.EtcdUser {
-	u := v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{UID: types.UID(name)}}
+	u := v1alpha1.EtcdUser{UID: types.UID(name)}
 	u.Namespace, u.Name, _ = strings.Cut(name, ".")
 	u.Spec.ClusterName, u.Spec.ClusterNamespace = "demo", new("shop")
 	for _, prefix := range prefixes {

@@ -72,8 +72,8 @@ func TestDecode(t *testing.T) {
 				}
 				return
 			}
-			var unreadable *unreadableSpecError
-			if !errors.As(err, &unreadable) || !strings.Contains(err.Error(), tc.wrong) {
+			_, unreadable := errors.AsType[*unreadableSpecError](err)
+			if !unreadable || !strings.Contains(err.Error(), tc.wrong) {
 				t.Errorf("the error is %v, want an unreadableSpecError with %q", err, tc.wrong)
 			}
 		})

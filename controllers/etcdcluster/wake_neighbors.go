@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -54,7 +53,7 @@ func (w *neighborWaker) wakeIfDue(node string, now time.Time) {
 		return
 	}
 	select {
-	case w.nodes <- event.GenericEvent{Object: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}}:
+	case w.nodes <- event.GenericEvent{Object: &corev1.Node{Name: node}}:
 		w.woken[node] = now
 	default:
 	}

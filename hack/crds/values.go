@@ -66,7 +66,7 @@ func closedObject(fields schema) schema {
 func (s schema) asValues() schema {
 	const template = `\{\{`
 	out := schema{}
-	for _, key := range strings.Fields("minimum maximum maxItems") {
+	for key := range strings.FieldsSeq("minimum maximum maxItems") {
 		if value, is := s[key]; is {
 			out[key] = value
 		}

@@ -110,8 +110,8 @@ func advised(err error, repositories []name.Repository) error {
 
 // answered reports whether the registry responded with one of these status codes.
 func answered(err error, codes ...int) bool {
-	var answer *transport.Error
-	return errors.As(err, &answer) && slices.Contains(codes, answer.StatusCode)
+	answer, is := errors.AsType[*transport.Error](err)
+	return is && slices.Contains(codes, answer.StatusCode)
 }
 
 func denied(err error) bool { return answered(err, http.StatusUnauthorized, http.StatusForbidden) }

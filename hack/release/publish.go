@@ -180,7 +180,7 @@ func (r Release) attach(
 		return fmt.Errorf("attach the bill of materials: %w", err)
 	}
 	err = bill.push(to.Digest(digest.String()), options...)
-	if answer := (*transport.Error)(nil); errors.As(err, &answer) && answer.StatusCode < http.StatusInternalServerError {
+	if answer, is := errors.AsType[*transport.Error](err); is && answer.StatusCode < http.StatusInternalServerError {
 		say("the registry takes no bill of materials (%s): publish %s next to it",
 			http.StatusText(answer.StatusCode), r.Materials)
 		return nil

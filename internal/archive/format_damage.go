@@ -35,6 +35,12 @@ func (d *Damaged) explainUnavailable(unavailable error) error {
 
 func (d *Damaged) Unwrap() error { return d.Err }
 
+// IsDamaged reports whether the error is, or wraps, a Damaged.
+func IsDamaged(err error) bool {
+	_, is := errors.AsType[*Damaged](err)
+	return is
+}
+
 // classifyDamage wraps the error in Damaged if the object itself is the cause, and otherwise returns it unchanged.
 func classifyDamage(object string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, store.ErrUnreadable) || errors.Is(err, ErrNoKey) {

@@ -108,7 +108,7 @@ func fetchFull(ctx context.Context, storage store.Store, f Full, path string, ea
 	if from.Err != nil {
 		return classifyDamage(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.Err))
 	}
-	if file := new(os.PathError); errors.As(err, &file) {
+	if _, ofFile := errors.AsType[*os.PathError](err); ofFile {
 		return fmt.Errorf("download %s: %w", f.Name(), err)
 	}
 	if err == nil && sum != f.Sum {

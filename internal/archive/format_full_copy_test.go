@@ -105,8 +105,7 @@ func TestFetchFull_DamageOrStoreError(t *testing.T) {
 			storage, f := smallCopy(t)
 			changed := tt.change(storage, &f)
 			err := fetchFull(t.Context(), changed, f, filepath.Join(t.TempDir(), "full.db"), false)
-			var damage *Damaged
-			if errors.As(err, &damage) != tt.damaged || tt.damaged && damage.Object != f.Name() {
+			if damage, is := errors.AsType[*Damaged](err); is != tt.damaged || tt.damaged && damage.Object != f.Name() {
 				t.Errorf("the error is %v", err)
 			}
 			if _, cut := changed.(cutOff); err == nil && (cut || tt.damaged) {
@@ -120,7 +119,7 @@ func TestFetchFull_UnwritableTargetIsNotDamage(t *testing.T) {
 	t.Parallel()
 	storage, f := smallCopy(t)
 	err := fetchFull(t.Context(), storage, f, filepath.Join(t.TempDir(), "absent", "full.db"), false)
-	if err == nil || errors.As(err, new(*Damaged)) {
+	if err == nil || IsDamaged(err) {
 		t.Errorf("the error is %v", err)
 	}
 }

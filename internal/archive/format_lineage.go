@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -66,7 +65,7 @@ func lineagesIn(ctx context.Context, storage store.Store, objects []store.Object
 		}
 		var l Lineage
 		err := readJSON(ctx, storage, o.Name, &l)
-		if err != nil && !errors.As(err, new(*Damaged)) {
+		if err != nil && !IsDamaged(err) {
 			return nil, err
 		}
 		if err == nil && l.ID == id {

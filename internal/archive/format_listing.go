@@ -80,7 +80,7 @@ func (idx LineageIndex) readWithFallback(
 	var cause *Damaged
 	for {
 		err := read(idx.withoutObjects(avoided...))
-		if cause != nil && errors.As(err, new(*Unavailable)) {
+		if cause != nil && isUnavailable(err) {
 			return cause.explainUnavailable(err)
 		}
 		d, is := errors.AsType[*Damaged](err)

@@ -61,13 +61,13 @@ func TestMerge_ReadersThatListedBefore(t *testing.T) {
 		t.Fatal(merged, unread, err)
 	}
 	storage[idx.Segments[0].Name()] = first // the readers lose the race halfway
-	l := indexedLineage{Lineage: Lineage{ID: "l"}, LineageIndex: idx, storage: storage}
+	l := indexedLineage{ID: "l", LineageIndex: idx, storage: storage}
 	if p, err := l.findPointAt(t.Context(), day(3).Add(time.Hour)); err != nil || p.Path.Revision != 3 {
 		t.Errorf("a restore by time finds %v, %v", p, err)
 	}
 	var read []int64
 	note := func(r Revision) error { read = append(read, r.Number); return nil }
-	a := answer{Request: query.Request{Lineage: "l", Span: query.Span{First: 2, Last: 4}}, all: []indexedLineage{l}, to: query.NewWriter(io.Discard)}
+	a := answer{Lineage: "l", Span: query.Span{First: 2, Last: 4}, all: []indexedLineage{l}, to: query.NewWriter(io.Discard)}
 	if err := a.readLog(t.Context(), func(r Revision, _ []Stretch) error { return note(r) }); err != nil || !slices.Equal(read, []int64{2, 3, 4}) {
 		t.Errorf("undo reads the revisions %v, %v", read, err)
 	}

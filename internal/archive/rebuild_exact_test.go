@@ -133,8 +133,8 @@ func buildEither(t *rapid.T, storage store.Store, point Point, work, out string)
 
 // refused checks that the neighboring revisions in a refusal exist.
 func (p *past) refused(t *rapid.T, err error) {
-	var u *Unavailable
-	if !errors.As(err, &u) {
+	u, is := errors.AsType[*Unavailable](err)
+	if !is {
 		return
 	}
 	for _, m := range []*report.Moment{u.Before, u.After} {

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -98,7 +97,7 @@ func (f *folding) fetchLateTTLs(ctx context.Context, names []string) ([]lateTTLs
 	group, ctx := errgroup.WithContext(ctx)
 	for i, name := range names {
 		group.Go(func() error {
-			if err := readJSON(ctx, f.storage, name, &objects[i]); !errors.As(err, new(*Damaged)) {
+			if err := readJSON(ctx, f.storage, name, &objects[i]); !IsDamaged(err) {
 				return err
 			}
 			return nil

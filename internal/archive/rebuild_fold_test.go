@@ -263,15 +263,15 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 			t.Errorf("others may read the database: %v (%v)", info.Mode(), err)
 		}
 	}
-	var damage *Damaged
 	storage[s.Name()] = content[1:]
 	if _, err := rebuildDatabase(t.Context(), storage, path, base, out, datadir.NewSum()); err == nil {
 		t.Error("a damaged segment was accepted")
 	}
 	delete(storage, f.Name())
 	storage[s.Name()] = content
-	if _, err := rebuildDatabase(t.Context(), storage, path, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
-		t.Errorf("a copy that is gone gives the error %v", err)
+	_, gone := rebuildDatabase(t.Context(), storage, path, base, out, datadir.NewSum())
+	if damage, is := errors.AsType[*Damaged](gone); !is || damage.Object != f.Name() {
+		t.Errorf("a copy that is gone gives the error %v", gone)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 func TestChoose_Lineage(t *testing.T) {
 	t.Parallel()
 	began := func(id string, n int, first, last int64) indexedLineage {
-		l := indexedLineage{Lineage: Lineage{ID: id, Created: day(n)}}
+		l := indexedLineage{ID: id, Created: day(n)}
 		if last > 0 {
 			l.Fulls = []Full{{Revision: first, Compacted: first, Size: 1, Taken: day(n)}}
 			l.Segments = []Segment{{First: first + 1, Last: last, From: day(n), Until: day(n).Add(time.Hour)}}
@@ -62,7 +62,7 @@ func TestChoose_Lineage(t *testing.T) {
 func TestTargetStale_EarlierRelease(t *testing.T) {
 	t.Parallel()
 	began := func(id string, n int, first int64) indexedLineage {
-		l := indexedLineage{Lineage: Lineage{ID: id, Created: day(n), Cluster: uint64(n)}}
+		l := indexedLineage{ID: id, Created: day(n), Cluster: uint64(n)}
 		l.Fulls = []Full{{Revision: first, Compacted: first, Size: 1, Taken: day(n)}}
 		return l
 	}

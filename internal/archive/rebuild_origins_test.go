@@ -61,7 +61,7 @@ func folderOf(t *testing.T, names ...string) (all []indexedLineage) {
 		if !known {
 			t.Fatalf("no beginning is named %q", name)
 		}
-		l := indexedLineage{Lineage: Lineage{ID: fmt.Sprint(i + 1), Cluster: uint64(i + 1), Created: day(i + 1)}}
+		l := indexedLineage{ID: fmt.Sprint(i + 1), Cluster: uint64(i + 1), Created: day(i + 1)}
 		f := Full{Revision: 100, Size: 1, Taken: l.Created}
 		if b.bump > 0 {
 			f.Revision = previous.lastRevision() + b.bump
@@ -173,7 +173,7 @@ func TestCandidates_SecondArchiveAfterRestoreFromFirst(t *testing.T) {
 	t.Parallel()
 	folder := func(name string, ends ...int64) (all []indexedLineage) {
 		for i, end := range ends {
-			l := indexedLineage{Lineage: Lineage{ID: fmt.Sprint(name, i+1), Cluster: 1, Created: day(1 + i)}}
+			l := indexedLineage{ID: fmt.Sprint(name, i+1), Cluster: 1, Created: day(1 + i)}
 			l.Fulls = []Full{{Revision: 50, Size: 1, Taken: l.Created}}
 			l.Segments = []Segment{{First: 51, Last: end, From: l.Created, Until: l.Created}}
 			all = append(all, l)
@@ -202,7 +202,7 @@ func TestCandidates_SecondArchiveAfterRestoreFromFirst(t *testing.T) {
 		if err != nil {
 			t.Fatal(name, err)
 		}
-		restored := indexedLineage{Lineage: Lineage{ID: "new", Cluster: 2, Created: day(6)}}
+		restored := indexedLineage{ID: "new", Cluster: 2, Created: day(6)}
 		restored.Fulls = []Full{{Revision: clockBump, Compacted: clockBump, Size: 1, Taken: day(6), Origin: p.Origin(tt.to, day(5))}}
 		restored.Fulls[0].Origin.Cluster = 2
 		if got := idsOf(findCandidates(append(folder("b", tt.second...), restored))); got != tt.want {

@@ -20,14 +20,14 @@ func TestReadAhead_Order(t *testing.T) {
 	defer stop()
 	for i, s := range segments {
 		content, err := early.next(t.Context())
-		var d *Damaged
+		d, damaged := errors.AsType[*Damaged](err)
 		switch i {
 		case 7:
-			if !errors.As(err, &d) || d.Object != s.Name() || !errors.Is(err, fs.ErrNotExist) {
+			if !damaged || d.Object != s.Name() || !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("a segment that is gone gives the error %v", err)
 			}
 		case 9:
-			if !errors.As(err, &d) || d.Object != s.Name() {
+			if !damaged || d.Object != s.Name() {
 				t.Errorf("a segment that was changed gives the error %v", err)
 			}
 		default:
@@ -43,8 +43,7 @@ func TestReadAhead_BrokenConnection(t *testing.T) {
 	away, s := errors.New("no route to the store"), Segment{First: 1, Last: 1}
 	early, stop := readAhead(t.Context(), cutOff{memoryStore{s.Name(): make([]byte, 200)}, away}, []Segment{s})
 	defer stop()
-	var d *Damaged
-	if _, err := early.next(t.Context()); !errors.Is(err, away) || errors.As(err, &d) {
+	if _, err := early.next(t.Context()); !errors.Is(err, away) || IsDamaged(err) {
 		t.Errorf("got error %v, want the store's error", err)
 	}
 }

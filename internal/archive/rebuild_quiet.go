@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -22,6 +23,12 @@ func (s *StillWritten) Error() string {
 		"create a second copy of it that misses its later writes. The restore starts by itself when that backup stops. "+
 		"If you want a copy, restore with from.archive instead of ifEmpty, and give the copy's EtcdArchive another prefix",
 		s.Lineage.Cluster, s.Lineage.ID)
+}
+
+// IsStillWritten reports whether the error is, or wraps, a StillWritten.
+func IsStillWritten(err error) bool {
+	_, is := errors.AsType[*StillWritten](err)
+	return is
 }
 
 // AwaitQuiet returns when no archiver writes to the newest lineage of a folder. That is immediately if the last one

@@ -63,7 +63,7 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 				}
 				began := time.Now()
 				err := AwaitQuiet(t.Context(), storage)
-				if time.Since(began) != tt.waits || errors.As(err, new(*StillWritten)) != (tt.later > 0) || IsRefusal(err) {
+				if time.Since(began) != tt.waits || IsStillWritten(err) != (tt.later > 0) || IsRefusal(err) {
 					t.Errorf("after %s the error is %v, want to wait %s", time.Since(began), err, tt.waits)
 				}
 			})
@@ -85,7 +85,7 @@ func (s slowlyListed) List(ctx context.Context, prefix string, skip store.Skip) 
 func TestAwaitQuiet_SlowListingIsNoSilence(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		if err := AwaitQuiet(t.Context(), slowlyListed{stored(t, nil)}); !errors.As(err, new(*StillWritten)) {
+		if err := AwaitQuiet(t.Context(), slowlyListed{stored(t, nil)}); !IsStillWritten(err) {
 			t.Errorf("got the error %v, although the archiver is running", err)
 		}
 	})

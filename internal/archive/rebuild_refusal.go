@@ -27,8 +27,8 @@ func (r *refusal) Unwrap() error { return r.error }
 // IsRefusal reports whether a restore failed for a reason that an administrator must resolve. Other errors, such as an
 // unreachable store, may be temporary.
 func IsRefusal(err error) bool {
-	return errors.As(err, new(*refusal)) || errors.As(err, new(*Unavailable)) || errors.As(err, new(*Damaged)) ||
-		errors.Is(err, store.ErrRefused)
+	_, marked := errors.AsType[*refusal](err)
+	return marked || isUnavailable(err) || IsDamaged(err) || errors.Is(err, store.ErrRefused)
 }
 
 // maxListed bounds the lineages or backups that a message names, so that it fits in a status.

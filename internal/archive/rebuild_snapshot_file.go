@@ -104,8 +104,8 @@ func CheckSnapshot(path string) (revision int64, copied bool, err error) {
 
 // isMissing reports whether the error may mean that the name is absent, or is a folder.
 func isMissing(err error) bool {
-	var at *fs.PathError
-	unreadable := errors.As(err, &at) && at.Op == "read"
+	at, ofPath := errors.AsType[*fs.PathError](err)
+	unreadable := ofPath && at.Op == "read"
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, unpack.ErrEmpty) || unreadable
 }
 

@@ -2,7 +2,6 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -51,7 +50,7 @@ func (idx LineageIndex) loggedUntil(ctx context.Context, storage store.Store, la
 				until = unsure[n].After
 			}
 		}})
-		if !errors.As(err, new(*Damaged)) { // a full copy may have replaced it
+		if !IsDamaged(err) { // a full copy may have replaced it
 			return until, err
 		}
 	}

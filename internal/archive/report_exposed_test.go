@@ -52,10 +52,9 @@ func TestFindExposed_UnopenedIsNotClean(t *testing.T) {
 		for object, content := range tt.objects {
 			storage.memoryStore[object] = []byte(content)
 		}
-		l := indexedLineage{storage: storage, LineageIndex: LineageIndex{
+		l := indexedLineage{storage: storage,
 			Fulls: copies, described: copies, Segments: []Segment{summary},
-			Backups: []NamedBackup{{Name: "kept", Full: named, Revision: 5}},
-		}}
+			Backups: []NamedBackup{{Name: "kept", Full: named, Revision: 5}}}
 		if got, err := l.findExposed(t.Context(), KeyChecks{}); err != nil || got != tt.want {
 			t.Errorf("%s: got %+v (%v), want %+v", name, got, err, tt.want)
 		}

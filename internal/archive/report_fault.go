@@ -39,8 +39,10 @@ func FaultOf(err error) report.Fault {
 }
 
 func faultOfStore(err error) report.Fault {
+	_, ofRequest := errors.AsType[*url.Error](err)
+	_, ofNetwork := errors.AsType[*net.OpError](err)
 	switch {
-	case errors.As(err, new(*url.Error)), errors.As(err, new(*net.OpError)), errors.Is(err, context.DeadlineExceeded):
+	case ofRequest, ofNetwork, errors.Is(err, context.DeadlineExceeded):
 		return report.FaultUnreachable
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return report.FaultVolumeFull

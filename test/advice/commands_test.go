@@ -73,7 +73,7 @@ func commandFaults(text string) (faults []string) {
 	parts := reasons.SplitCommands(anyTarget.Complete(text))
 	for i := 1; i < len(parts); i += 2 {
 		command := parts[i][strings.Index(parts[i], "kubectl"):] // without the head of a loop
-		for _, word := range strings.Fields(notProse.ReplaceAllString(command, " ")) {
+		for word := range strings.FieldsSeq(notProse.ReplaceAllString(command, " ")) {
 			if plainWord.MatchString(word) && !slices.Contains(commandWords, word) {
 				faults = append(faults, "end the command before "+word+", or add that to commandWords: "+command)
 			}

@@ -144,7 +144,7 @@ func TestArchiver_DestinationHangs(t *testing.T) {
 func TestArchiver_StorageClassMissing(t *testing.T) {
 	t.Parallel()
 	for _, fix := range []func(*world){
-		func(w *world) { w.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "nfs"}}) },
+		func(w *world) { w.create(&storagev1.StorageClass{Name: "nfs"}) },
 		func(w *world) { w.remove(pvc("")); w.create(pvc("standard")) },
 	} {
 		w := newWorld(t)

@@ -38,7 +38,7 @@ func (w *world) runKubernetes() {
 	w.runCluster()
 	w.collectGarbage()
 	if claim := pvc(""); w.has(claim) && claim.Spec.VolumeName == "" &&
-		w.has(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: *claim.Spec.StorageClassName}}) {
+		w.has(&storagev1.StorageClass{Name: *claim.Spec.StorageClassName}) {
 		edit(w, claim, func(c *corev1.PersistentVolumeClaim) { c.Spec.VolumeName = "volume" })
 	}
 	w.runDeployment()

@@ -74,8 +74,8 @@ func (w *world) takeSnapshot(s *storage, arguments map[string]string) report.Mad
 	l.until, s.copies, s.proofs = w.now, append(s.copies, encryptedCopy{w.now, keys}), append(s.proofs, w.now)
 	made := report.Made{
 		Lineage: l.id, Revision: 7, Time: w.now, From: l.began, Etcd: "3.6.16", KeyIDs: keys, Locked: s.locked(w.withRetiredKeys(keys)),
-	}
-	made.Space = w.space()
+
+		Space: w.space()}
 	if id := arguments["--id"]; id != "" {
 		s.named[id] = namedBackup{owner: arguments["--owner"], at: w.now, keys: keys}
 		return made

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -85,7 +84,7 @@ func deletePVC(ctx context.Context, c client.Client, pod *corev1.Pod) error {
 		return fmt.Errorf("the Pod %s has no PVC", pod.Name)
 	}
 	name := pod.Spec.Volumes[i].PersistentVolumeClaim.ClaimName
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: name}}
+	pvc := &corev1.PersistentVolumeClaim{Namespace: pod.Namespace, Name: name}
 	if err := c.Delete(ctx, pvc); err != nil {
 		return fmt.Errorf("delete PVC %s: %w", name, err)
 	}

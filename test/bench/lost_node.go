@@ -44,7 +44,7 @@ func (s *stage) lose(ctx context.Context, pod *corev1.Pod) error {
 	if err != nil {
 		return err
 	}
-	return s.env.Client.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: pod.Spec.NodeName}})
+	return s.env.Client.Delete(ctx, &corev1.Node{Name: pod.Spec.NodeName})
 }
 
 // serviceAnswers fails while the client Service still leads to a dead Pod. kube-proxy lags up to a second behind the

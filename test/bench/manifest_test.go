@@ -11,7 +11,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -28,13 +27,13 @@ func podsOf(o objects) []*corev1.Pod {
 		spec := o.Set.Spec.Template.Spec.DeepCopy()
 		spec.Hostname, spec.Subdomain = name, o.Set.Spec.ServiceName
 		spec.Volumes = slices.Insert(spec.Volumes, 0, corev1.Volume{
-			Name:         o.Set.Spec.VolumeClaimTemplates[0].Name,
-			VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}},
+			Name:                  o.Set.Spec.VolumeClaimTemplates[0].Name,
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{},
 		})
 		for i, arg := range spec.Containers[0].Args {
 			spec.Containers[0].Args[i] = strings.ReplaceAll(arg, "$(POD_NAME)", name)
 		}
-		pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: *spec})
+		pods = append(pods, &corev1.Pod{Name: name, Spec: *spec})
 	}
 	return pods
 }

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"uuid"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/framework"
@@ -20,12 +20,10 @@ var ours = client.MatchingLabels{"quorate.dev/test": "bench"}
 // createNamespace makes a namespace in which Pods can be created at once: the service account that every Pod gets, and
 // the ConfigMap that is mounted with it, come from controllers.
 func createNamespace(ctx context.Context, e *framework.Environment, name string) error {
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
+	ns := &corev1.Namespace{Name: name, Labels: map[string]string{
 		"pod-security.kubernetes.io/enforce": "restricted",
-	}}}
-	for key, value := range ours {
-		ns.Labels[key] = value
-	}
+	}}
+	maps.Copy(ns.Labels, ours)
 	if err := e.Client.Create(ctx, ns); err != nil {
 		return fmt.Errorf("create namespace %s: %w", name, err)
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -56,7 +55,7 @@ func (s *byHand) wake(ctx context.Context, members int) error {
 }
 
 func (s *byHand) setReplicas(ctx context.Context, n int, pvcs appsv1.PersistentVolumeClaimRetentionPolicyType) error {
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: s.manifest.Namespace, Name: clusterName}}
+	set := &appsv1.StatefulSet{Namespace: s.manifest.Namespace, Name: clusterName}
 	patch := fmt.Appendf(nil, `{"spec":{"replicas":%d,"persistentVolumeClaimRetentionPolicy":{"whenScaled":%q}}}`, n, pvcs)
 	if err := s.client.Patch(ctx, set, client.RawPatch(types.MergePatchType, patch)); err != nil {
 		return fmt.Errorf("scale the StatefulSet to %d: %w", n, err)

@@ -60,8 +60,8 @@ func TestNextToChange_FollowersBeforeLeader(t *testing.T) {
 
 func memberPod(container string, ready bool) corev1.Pod {
 	return corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "bench-0"},
-		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{ContainerID: container, Ready: ready}}},
+		Name:   "bench-0",
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{ContainerID: container, Ready: ready}}},
 	}
 }
 
@@ -78,7 +78,7 @@ func TestBack_NeedsNewContainer(t *testing.T) {
 		"another container that is ready":         {memberPod("new", true), true},
 		"another container that is not ready yet": {memberPod("new", false), false},
 		"the container from before, still ready":  {memberPod("old", true), false},
-		"a Pod without a container":               {corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "bench-0"}}, false},
+		"a Pod without a container":               {corev1.Pod{Name: "bench-0"}, false},
 		"a Pod that is being deleted":             {ending, false},
 		"another member":                          {other, false},
 	} {

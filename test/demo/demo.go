@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -104,7 +103,7 @@ func (d *demo) prepare(ctx context.Context) error {
 		return err
 	}
 	err = d.env.Client.Create(ctx, &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{ownLabel: "true"}},
+		Name: namespace, Labels: map[string]string{ownLabel: "true"},
 	})
 	d.ownsNamespace = err == nil
 	return err

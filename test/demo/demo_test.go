@@ -53,7 +53,7 @@ func TestMissingImage_AllowsARetry(t *testing.T) {
 		age    time.Duration
 		fatal  bool
 	}{{"ImagePullBackOff", time.Minute, true}, {"ErrImagePull", 0, false}, {"ContainerCreating", time.Minute, false}} {
-		pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-test.age))}}
+		pod := corev1.Pod{CreationTimestamp: metav1.NewTime(now.Add(-test.age))}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{
 			{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: test.reason}}},
 		}

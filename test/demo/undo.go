@@ -11,7 +11,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/archive/contents"
@@ -94,7 +93,7 @@ func (d *demo) archivedDeletion(ctx context.Context) string {
 // clock returns the time in Kubernetes, rounded down by up to a second. Backups are stamped there, and the clock of a
 // virtual machine, such as kind's on macOS, can differ from this machine's.
 func (d *demo) clock(ctx context.Context) (func() time.Time, error) {
-	probe := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "clock"}}
+	probe := &corev1.ConfigMap{Namespace: namespace, Name: "clock"}
 	if err := d.env.Client.Create(ctx, probe, client.DryRunAll); err != nil {
 		return nil, fmt.Errorf("read the API server's clock: %w", err)
 	}

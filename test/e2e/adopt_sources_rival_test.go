@@ -142,7 +142,7 @@ func (o *rivalOperator) reconcileMember(ctx context.Context, name string) error 
 func (o *rivalOperator) finalize(ctx context.Context, cluster *unstructured.Unstructured) error {
 	for name := range o.pods {
 		member := rivalObject("RivalMember", name)
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: dataPVCOf(o.pods[name])}}
+		pvc := &corev1.PersistentVolumeClaim{Name: dataPVCOf(o.pods[name])}
 		for _, obj := range []client.Object{member, o.pods[name].DeepCopy(), pvc} {
 			if err := o.client.Delete(ctx, obj); client.IgnoreNotFound(err) != nil {
 				return err

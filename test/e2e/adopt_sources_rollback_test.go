@@ -12,7 +12,6 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
@@ -102,8 +101,8 @@ func (m *recipeRun) issueListedNames(manifest string) {
 			CommonName: commonName, DNSNames: names, IPs: []string{"127.0.0.1"}, Server: true, Client: true, Lifetime: 90 * 24 * time.Hour,
 		}, time.Now())
 		m.must(m.Client.Create(m.ctx, &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: m.key.Name + "-" + secret},
-			Data:       map[string][]byte{"ca.crt": ca.Cert, "tls.crt": pair.Cert, "tls.key": pair.Key},
+			Namespace: m.namespace, Name: m.key.Name + "-" + secret,
+			Data: map[string][]byte{"ca.crt": ca.Cert, "tls.crt": pair.Cert, "tls.key": pair.Key},
 		}))
 	}
 	issue("own-peer", peers, "peer", "*."+m.key.Name+"-peers."+m.namespace+".svc")

@@ -97,8 +97,8 @@ func (m *recipeRun) certificates() *tls.Config {
 		pki.Request{CommonName: "etcd", DNSNames: names, Server: true, Client: true, Lifetime: time.Hour}, time.Now())
 	root := pkitest.Issue(m.t, ca, pki.Request{CommonName: "root", Client: true, Lifetime: time.Hour}, time.Now())
 	m.must(m.Client.Create(m.ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: m.name + "-certs"},
-		Data:       map[string][]byte{"ca.crt": ca.Cert, "ca.key": ca.Key, "server.pem": server.Cert, "server-key.pem": server.Key},
+		Namespace: m.namespace, Name: m.name + "-certs",
+		Data: map[string][]byte{"ca.crt": ca.Cert, "ca.key": ca.Key, "server.pem": server.Cert, "server-key.pem": server.Key},
 	}))
 	pair, err := tls.X509KeyPair(root.Cert, root.Key)
 	m.must(err)

@@ -48,7 +48,7 @@ func TestRestore_UnderRunningAPIServer(t *testing.T) {
 	w.archived("demo")
 
 	c.replaceBy(&v1alpha1.RestoreSpec{
-		From: v1alpha1.RestoreSource{ArchiveName: ptr.To("demo")}, To: &v1alpha1.RestoreTarget{Time: &before},
+		From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, To: &v1alpha1.RestoreTarget{Time: &before},
 	})
 	w.eventually("waiting until an informer has what was restored", settle, func(context.Context) string {
 		return cmp.Diff(kept, valuesOf(seen))
@@ -83,7 +83,7 @@ func (c *cluster) replaceBy(restore *v1alpha1.RestoreSpec) {
 // write sets the value of a ConfigMap.
 func (k *onTop) write(name, value string) {
 	k.t.Helper()
-	object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{"value": value}}
+	object := &corev1.ConfigMap{Name: name, Data: map[string]string{"value": value}}
 	_, err := k.clientset.CoreV1().ConfigMaps(metav1.NamespaceDefault).Create(k.ctx, object, metav1.CreateOptions{})
 	k.must(err)
 }

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -25,7 +23,7 @@ func TestArchive_MovedToAnotherEndpoint(t *testing.T) {
 	c := w.create("demo", spec(1))
 	c.ready()
 	archive := &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
+		Namespace: w.namespace, Name: "demo",
 		Spec: v1alpha1.EtcdArchiveSpec{
 			ClusterName: "demo", Destination: former, Snapshots: &v1alpha1.ArchiveSnapshots{Schedule: "@yearly"},
 		},

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
@@ -76,17 +75,17 @@ func (w *world) serve(s storeServer) v1alpha1.ArchiveDestination {
 	address := s.name + "." + w.namespace + ".svc:" + storePort
 	labels := map[string]string{"app": s.name}
 	w.must(w.Client.Create(w.ctx, &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: s.name},
-		Spec:       corev1.ServiceSpec{Selector: labels, Ports: []corev1.ServicePort{{Port: 7070}}},
+		Namespace: w.namespace, Name: s.name,
+		Spec: corev1.ServiceSpec{Selector: labels, Ports: []corev1.ServicePort{{Port: 7070}}},
 	}))
 	w.must(w.Client.Create(w.ctx, &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: s.name, Labels: labels},
+		Namespace: w.namespace, Name: s.name, Labels: labels,
 		Spec: corev1.PodSpec{
 			SecurityContext: &corev1.PodSecurityContext{
 				RunAsNonRoot: new(true), RunAsUser: new(int64(65532)), FSGroup: new(int64(65532)),
 				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 			},
-			Volumes: []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}},
+			Volumes: []corev1.Volume{{Name: "data", EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 			Containers: []corev1.Container{{
 				Name: "server", Image: ref, Args: s.args, Env: append(s.env, corev1.EnvVar{Name: "ADDRESS", Value: address}),
 				// Each subdirectory of the served directory is a bucket.

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -102,16 +101,15 @@ func (c *cluster) saveSnapshot(pvc, path string) {
 	c.t.Helper()
 	endpoint := "http://" + metadata.ClientServiceName(c.key.Name) + ":2379"
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "save"},
+		Namespace: c.namespace, Name: "save",
 		Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			SecurityContext: &corev1.PodSecurityContext{
 				RunAsNonRoot: new(true), RunAsUser: new(int64(65532)), FSGroup: new(int64(65532)),
 				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 			},
-			Volumes: []corev1.Volume{{Name: "files", VolumeSource: corev1.VolumeSource{
-				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvc},
-			}}},
+			Volumes: []corev1.Volume{{Name: "files",
+				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvc}}},
 			Containers: []corev1.Container{{
 				Name: "save", Image: c.pod(c.key.Name + "-0").Spec.Containers[0].Image,
 				Command:      []string{"etcdctl", "--endpoints=" + endpoint, "snapshot", "save", "/files/" + path},

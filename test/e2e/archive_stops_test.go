@@ -113,8 +113,8 @@ func TestHistories_BackupAtRevision1AsksNothing(t *testing.T) {
 	c.loseWithArchive()
 
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-		Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
+		Namespace: w.namespace, Name: "demo",
+		Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
 	}))
 	c.createAgain(manifest)
 	c.ready()
@@ -129,7 +129,7 @@ func TestHistories_BackupAtRevision1AsksNothing(t *testing.T) {
 func (w *world) snapshotArchive(schedule string, interval time.Duration) {
 	w.t.Helper()
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
+		Namespace: w.namespace, Name: "demo",
 		Spec: v1alpha1.EtcdArchiveSpec{
 			ClusterName: "demo", Destination: w.archiveVolume(), Interval: &metav1.Duration{Duration: interval},
 			Snapshots: &v1alpha1.ArchiveSnapshots{Schedule: schedule},

@@ -49,7 +49,7 @@ func everythingIsLost(t *testing.T, server storeServer) {
 	kept := c.fill()
 	lost.archived("demo")
 	lost.runRestoreTest("demo")
-	lost.must(lost.Client.Delete(lost.ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: lost.namespace}}))
+	lost.must(lost.Client.Delete(lost.ctx, &corev1.Namespace{Name: lost.namespace}))
 
 	found := newWorld(t)
 	secrets(found)
@@ -65,7 +65,7 @@ func everythingIsLost(t *testing.T, server storeServer) {
 func (w *world) secret(name string, data map[string]string) {
 	w.t.Helper()
 	w.must(w.Client.Create(w.ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}, StringData: data,
+		Namespace: w.namespace, Name: name, StringData: data,
 	}))
 }
 
@@ -78,7 +78,7 @@ func (w *world) archiveVolume() v1alpha1.ArchiveDestination {
 func (w *world) namedVolume(name string) v1alpha1.ArchiveDestination {
 	w.t.Helper()
 	w.must(w.Client.Create(w.ctx, &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name},
+		Namespace: w.namespace, Name: name,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources: corev1.VolumeResourceRequirements{
@@ -93,7 +93,7 @@ func (w *world) namedVolume(name string) v1alpha1.ArchiveDestination {
 func (w *world) archive(cluster string, to v1alpha1.ArchiveDestination, encryption *v1alpha1.ArchiveEncryption) {
 	w.t.Helper()
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: cluster},
+		Namespace: w.namespace, Name: cluster,
 		Spec: v1alpha1.EtcdArchiveSpec{
 			ClusterName: cluster, Destination: to, Encryption: encryption, Interval: &metav1.Duration{Duration: time.Second},
 		},

@@ -26,7 +26,7 @@ func TestArchive_TwoPlaces(t *testing.T) {
 	places := []string{"near", "far"}
 	for _, name := range places {
 		w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name},
+			Namespace: w.namespace, Name: name,
 			Spec: v1alpha1.EtcdArchiveSpec{
 				ClusterName: "demo", Destination: w.namedVolume(name), Interval: &metav1.Duration{Duration: time.Second},
 			},

@@ -41,7 +41,7 @@ func spec(replicas int32, changes ...func(*v1alpha1.EtcdClusterSpec)) v1alpha1.E
 		Replicas: &replicas,
 		// Most tests reach members by their Pod addresses, so rollouts need not wait for Services. Journeys do.
 		MinReadySeconds: new(int32(0)),
-		Storage:         v1alpha1.StorageSpec{Size: ptr.To(resource.MustParse("1Gi"))},
+		Storage:         v1alpha1.StorageSpec{Size: new(resource.MustParse("1Gi"))},
 	}
 	for _, change := range changes {
 		change(&s)
@@ -83,7 +83,7 @@ func (c *cluster) createAgain(s v1alpha1.EtcdClusterSpec) {
 		s.Version = nil
 	}
 	c.must(c.Client.Create(c.ctx, &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: s,
+		Namespace: c.key.Namespace, Name: c.key.Name, Spec: s,
 	}))
 }
 
@@ -105,7 +105,7 @@ func (c *cluster) delete() *v1alpha1.EtcdCluster {
 // edit changes the spec as a user would.
 func (c *cluster) edit(change func(*v1alpha1.EtcdClusterSpec)) {
 	c.t.Helper()
-	obj := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}}
+	obj := &v1alpha1.EtcdCluster{Namespace: c.key.Namespace, Name: c.key.Name}
 	c.must(c.Edit(c.ctx, obj, func() { change(&obj.Spec) }))
 }
 

@@ -54,7 +54,7 @@ func TestDeletionProtection_KeepsTheData(t *testing.T) {
 	// The archives need not work, so their volume does not exist.
 	for _, name := range []string{"a", "b"} {
 		w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name},
+			Namespace: w.namespace, Name: name,
 			Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: v1alpha1.ArchiveDestination{
 				Volume: &v1alpha1.VolumeDestination{ClaimName: name},
 			}},

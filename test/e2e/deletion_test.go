@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -75,7 +74,7 @@ func TestDeletion_RecreatedClusterResumesOrStartsEmpty(t *testing.T) {
 			c.delete()
 			c.eventually("recreating the cluster immediately", settle, func(ctx context.Context) string {
 				err := c.Client.Create(ctx, &v1alpha1.EtcdCluster{
-					ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: spec(3, version(scope.Etcd()), reclaim(policy)),
+					Namespace: c.key.Namespace, Name: c.key.Name, Spec: spec(3, version(scope.Etcd()), reclaim(policy)),
 				})
 				if err != nil {
 					return err.Error()
@@ -147,7 +146,7 @@ func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 		}
 	}
 	for _, name := range retired {
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}
+		pvc := &corev1.PersistentVolumeClaim{Namespace: c.namespace, Name: name}
 		err := c.Edit(c.ctx, pvc, func() { controllerutil.RemoveFinalizer(pvc, hold) })
 		if err != nil && !apierrors.IsNotFound(err) {
 			t.Error(err)

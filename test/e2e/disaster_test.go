@@ -109,7 +109,7 @@ func newGitFolder(outside *world, replicas int32) *gitFolder {
 		},
 		"archive": func() {
 			w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-				ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
+				Namespace: w.namespace, Name: "demo",
 				Spec: v1alpha1.EtcdArchiveSpec{
 					ClusterName: "demo", Destination: bucket, Interval: &metav1.Duration{Duration: time.Second},
 					Encryption: &v1alpha1.ArchiveEncryption{IdentitySecret: v1alpha1.SecretName{Name: "identity"}},
@@ -153,7 +153,7 @@ func (r *gitFolder) apply(order string, written []data) {
 // loseNamespace deletes the namespace with its volumes and Secrets, and creates an empty one.
 func (r *gitFolder) loseNamespace() {
 	r.t.Helper()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.namespace}}
+	ns := &corev1.Namespace{Name: r.namespace}
 	r.must(r.Client.Delete(r.ctx, ns))
 	ctx, cancel := context.WithTimeout(r.ctx, settle)
 	defer cancel()

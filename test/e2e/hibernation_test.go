@@ -12,7 +12,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -104,7 +103,7 @@ func TestHibernation_KeepsCloudNodeOfLocalVolume(t *testing.T) {
 
 func TestHibernation_NewClusterFormsFirst(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }))
+	c := newWorld(t).create("demo", spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) }))
 	c.asleep()
 	c.hibernate(false)
 	c.ready()
@@ -113,7 +112,7 @@ func TestHibernation_NewClusterFormsFirst(t *testing.T) {
 	c.asleep()
 	// A hibernated cluster that is deleted and recreated stays hibernated, and wakes with its data.
 	c.onlyLeftAfterDeletion()
-	c.createAgain(spec(1, unpinned, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }))
+	c.createAgain(spec(1, unpinned, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) }))
 	c.asleep()
 	c.hibernate(false)
 	c.ready()
@@ -128,7 +127,7 @@ func (c *cluster) onlyLeftAfterDeletion() {
 
 func (c *cluster) hibernate(asleep bool) {
 	c.t.Helper()
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(asleep) })
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(asleep) })
 }
 
 // asleep waits until the cluster is hibernated: Ready, not Available, and without Pods or a PDB.

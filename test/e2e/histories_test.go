@@ -35,8 +35,8 @@ func TestHistories_NewClusterAsksAboutItsBackups(t *testing.T) {
 		c.loseWithArchive()
 		c.createAgain(manifest)
 		w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-			Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
+			Namespace: w.namespace, Name: "demo",
+			Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
 		}))
 		c.asksFor(reasons.RetainedData.Reason)
 		loss := c.proposes("archive/demo")
@@ -103,8 +103,8 @@ func TestHistories_EmptyClusterReportedAndRestoredOnce(t *testing.T) {
 	manifest.Restore.Replaces = nil // a stale consent is refused before the archive is read
 	c.createAgain(manifest)
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-		Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
+		Namespace: w.namespace, Name: "demo",
+		Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
 	}))
 	t.Log(c.waitSays("already ran", restored, "remove spec.restore.to", "set spec.restore.replaces").message)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore.To = nil })
@@ -162,7 +162,7 @@ func (w *world) archiveElsewhere(archive, folder string) string {
 	var archiver appsv1.Deployment
 	w.must(w.Client.Get(w.ctx, client.ObjectKey{Namespace: w.namespace, Name: archive + "-archiver"}, &archiver))
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "elsewhere"}, Spec: archiver.Spec.Template.Spec,
+		Namespace: w.namespace, Name: "elsewhere", Spec: archiver.Spec.Template.Spec,
 	}
 	pod.Spec.Containers[0].Command = append(pod.Spec.Containers[0].Command, "--folder="+w.namespace+"/"+folder)
 	w.must(w.Client.Create(w.ctx, pod))

@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -41,7 +40,7 @@ var problems = map[string]problem{
 		reason: "StorageClassNotFound", says: "StorageClass fast-ssd does not exist", cures: "spec.storage.storageClassName",
 		passes: true,
 		cause: func(_ *world, s *v1alpha1.EtcdClusterSpec) {
-			s.Storage.StorageClassName = ptr.To("fast-ssd")
+			s.Storage.StorageClassName = new("fast-ssd")
 		},
 	},
 	"room": {
@@ -61,14 +60,14 @@ var problems = map[string]problem{
 	"policy": {
 		reason: "ObjectNotFound", says: "PriorityClass important does not exist", cures: "Create it", passes: true,
 		cause: func(_ *world, s *v1alpha1.EtcdClusterSpec) {
-			s.PodTemplate = podSpec(v1alpha1.PodSpec{PriorityClassName: ptr.To("important")})
+			s.PodTemplate = podSpec(v1alpha1.PodSpec{PriorityClassName: new("important")})
 		},
 	},
 	"quota": {
 		reason: "QuotaExceeded", says: "requests.storage=1Mi", cures: "Raise the quota", passes: true,
 		cause: func(w *world, _ *v1alpha1.EtcdClusterSpec) {
 			w.must(w.Client.Create(w.ctx, &corev1.ResourceQuota{
-				ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "team"},
+				Namespace: w.namespace, Name: "team",
 				Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{
 					corev1.ResourceRequestsStorage: resource.MustParse("1Mi"),
 				}},

@@ -16,7 +16,7 @@ import (
 func TestJourney_CreateWithOnlyReplicas(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	s := v1alpha1.EtcdClusterSpec{Replicas: ptr.To[int32](3)}
+	s := v1alpha1.EtcdClusterSpec{Replicas: new(int32(3))}
 	unpinned(&s)
 	c := w.create("demo", s)
 	obj := c.ready()

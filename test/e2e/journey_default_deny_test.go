@@ -41,8 +41,8 @@ func TestJourney_DefaultDenyNamespace(t *testing.T) {
 	kept := c.fill()
 	w.archive("demo", bucket, nil)
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "moved"},
-		Spec:       v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
+		Namespace: w.namespace, Name: "moved",
+		Spec: v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
 	}))
 	w.kubectl("wait", "--for=condition=Ready", "etcdbackup/moved", "--timeout=4m")
 	restored := w.create("restored", spec(3, httpPort(2382), admitCheckout, func(s *v1alpha1.EtcdClusterSpec) {
@@ -127,7 +127,7 @@ func (w *world) manualPolicies(name string) string {
 func (w *world) idlePod(name string) *framework.NodeNetwork {
 	w.t.Helper()
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name, Labels: map[string]string{"app": name}},
+		Namespace: w.namespace, Name: name, Labels: map[string]string{"app": name},
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{
 			Name: name, Image: "quorate.local/pause:1",
 			SecurityContext: &corev1.SecurityContext{

@@ -102,7 +102,7 @@ func newSite(t *testing.T, walk edits.Walk, serverSide bool) *site {
 	kubernetes, own := &corev1.Service{}, metav1.ObjectMeta{Name: w.namespace}
 	w.must(w.Client.Get(w.ctx, client.ObjectKey{Namespace: "default", Name: "kubernetes"}, kubernetes))
 	for _, name := range []string{"sa-1", "sa-2", "sa-3", "sa-4"} {
-		w.must(w.Client.Create(w.ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}}))
+		w.must(w.Client.Create(w.ctx, &corev1.ServiceAccount{Namespace: w.namespace, Name: name}))
 	}
 	w.namedVolume("store")
 	for _, class := range []client.Object{
@@ -142,7 +142,7 @@ func (s *site) applyObjects(objects []*unstructured.Unstructured) {
 
 // remove deletes the cluster, which may be protected.
 func (s *site) remove() {
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "c"}}
+	c := &v1alpha1.EtcdCluster{Namespace: s.namespace, Name: "c"}
 	ctx := context.WithoutCancel(s.ctx)
 	s.must(client.IgnoreNotFound(s.Client.Patch(ctx, c, client.RawPatch("application/merge-patch+json",
 		[]byte(`{"spec":{"deletionProtection":null}}`)))))

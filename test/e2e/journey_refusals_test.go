@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -20,8 +19,8 @@ func TestJourney_InvalidSpecRefusedAndMembersKeepRunning(t *testing.T) {
 	world := newWorld(t)
 	foreign := map[string]string{"app": "of-somebody-else"}
 	theirs := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: world.namespace, Name: metadata.PeerServiceName("demo"), Labels: foreign},
-		Spec:       corev1.ServiceSpec{Selector: foreign, Ports: []corev1.ServicePort{{Port: 80}}},
+		Namespace: world.namespace, Name: metadata.PeerServiceName("demo"), Labels: foreign,
+		Spec: corev1.ServiceSpec{Selector: foreign, Ports: []corev1.ServicePort{{Port: 80}}},
 	}
 	world.must(world.Client.Create(world.ctx, theirs))
 	c := world.create("demo", spec(1))
@@ -33,7 +32,7 @@ func TestJourney_InvalidSpecRefusedAndMembersKeepRunning(t *testing.T) {
 	w := c.write()
 	c.refusesAtOnce()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
-		s.Replicas = ptr.To[int32](3)
+		s.Replicas = new(int32(3))
 		s.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "max-request-bytes", Value: "7"}}}
 	})
 	obj := c.condition(v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonInvalidSpec)

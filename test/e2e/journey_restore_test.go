@@ -7,7 +7,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/framework"
@@ -27,7 +26,7 @@ func TestJourney_RestoreInPlaceToPointInTime(t *testing.T) {
 	c.etcdctl("demo-0", "del", "", "--prefix")
 	w.archived("demo")
 	restore := &v1alpha1.RestoreSpec{
-		From: v1alpha1.RestoreSource{ArchiveName: ptr.To("demo")}, To: &v1alpha1.RestoreTarget{Time: &before},
+		From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, To: &v1alpha1.RestoreTarget{Time: &before},
 	}
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = restore })
 	c.await("waiting until the restore is refused for lack of consent", func(obj *v1alpha1.EtcdCluster) string {

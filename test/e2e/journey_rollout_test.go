@@ -42,7 +42,7 @@ func TestJourney_RolloutOneMemberAtATimeLeaderLast(t *testing.T) {
 
 	before = c.incarnations()
 	start := time.Now()
-	c.edit(template(func(t *v1alpha1.PodTemplate) { t.Spec.TerminationGracePeriodSeconds = ptr.To[int64](40) }))
+	c.edit(template(func(t *v1alpha1.PodTemplate) { t.Spec.TerminationGracePeriodSeconds = new(int64(40)) }))
 	c.ready()
 	t.Logf("three members have the new template after %s", time.Since(start).Round(time.Second))
 	c.remade(before, true, true)

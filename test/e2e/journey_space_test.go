@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/framework"
@@ -16,7 +15,7 @@ import (
 func TestJourney_FullQuotaReportedAndVolumesGrowOnline(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, fixedQuota("48Mi"), func(s *v1alpha1.EtcdClusterSpec) {
-		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(false)}
+		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: new(false)}
 	}))
 	c.ready()
 	pods := c.podUIDs()
@@ -31,7 +30,7 @@ func TestJourney_FullQuotaReportedAndVolumesGrowOnline(t *testing.T) {
 		return framework.Mentions(obj, v1alpha1.ConditionDegraded, "set maintenance.compactOnNoSpace")
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
-		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(true), KeepRevisions: ptr.To[int64](2)}
+		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: new(true), KeepRevisions: new(int64(2))}
 	})
 	c.ready()
 	c.withoutAlarm()

@@ -69,8 +69,8 @@ func permits(namespaces ...string) func(*v1alpha1.EtcdClusterSpec) {
 func (w *world) createUser(name string, c *cluster, changes ...func(*v1alpha1.EtcdUserSpec)) {
 	w.t.Helper()
 	u := &v1alpha1.EtcdUser{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name},
-		Spec:       v1alpha1.EtcdUserSpec{ClusterName: c.key.Name, ClusterNamespace: &c.key.Namespace, AllRights: new(true)},
+		Namespace: w.namespace, Name: name,
+		Spec: v1alpha1.EtcdUserSpec{ClusterName: c.key.Name, ClusterNamespace: &c.key.Namespace, AllRights: new(true)},
 	}
 	for _, change := range changes {
 		change(&u.Spec)

@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -33,17 +32,17 @@ func (k *onTop) populate() {
 	onNode := container
 	onNode.NodeName = "node-1"
 	objects := []client.Object{
-		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}},
+		&corev1.Namespace{Name: namespace},
 		&corev1.ServiceAccount{ObjectMeta: named("reader")},
 		&rbacv1.Role{ObjectMeta: named("reader"), Rules: read},
 		&rbacv1.RoleBinding{ObjectMeta: named("reader"), Subjects: reader, RoleRef: role("Role")},
-		&rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "reader"}, Rules: read},
-		&rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: "reader"}, Subjects: reader, RoleRef: role("ClusterRole")},
+		&rbacv1.ClusterRole{Name: "reader", Rules: read},
+		&rbacv1.ClusterRoleBinding{Name: "reader", Subjects: reader, RoleRef: role("ClusterRole")},
 		&corev1.Secret{ObjectMeta: named("password"), StringData: map[string]string{"password": "secret"}},
 	}
 	for i := range 5 {
 		objects = append(objects,
-			&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("node-%d", i)}},
+			&corev1.Node{Name: fmt.Sprintf("node-%d", i)},
 			&corev1.ConfigMap{ObjectMeta: named(fmt.Sprintf("settings-%d", i)), Data: map[string]string{"number": fmt.Sprint(i)}})
 	}
 	for _, obj := range objects {
@@ -55,7 +54,7 @@ func (k *onTop) populate() {
 	})
 	k.must(c.Create(k.ctx, &corev1.Pod{ObjectMeta: named("on-a-node"), Spec: onNode}))
 	deployment := &appsv1.Deployment{ObjectMeta: named("shop"), Spec: appsv1.DeploymentSpec{
-		Replicas: ptr.To[int32](10), Selector: &metav1.LabelSelector{MatchLabels: app},
+		Replicas: new(int32(10)), Selector: &metav1.LabelSelector{MatchLabels: app},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: app}, Spec: container},
 	}}
 	k.must(c.Create(k.ctx, deployment))

@@ -111,7 +111,7 @@ func (k *onTop) observe() {
 	k.t.Cleanup(stop)
 	const namespace = "writing"
 	_, err := k.clientset.CoreV1().Namespaces().Create(ctx,
-		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
+		&corev1.Namespace{Name: namespace}, metav1.CreateOptions{})
 	k.must(err)
 	k.readiness, err = tenant.PollReadiness(ctx, k.plane.Config())
 	k.must(err)

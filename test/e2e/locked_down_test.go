@@ -18,7 +18,6 @@ import (
 	"filippo.io/age"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -74,8 +73,8 @@ func TestLockedDown_WholeLife(t *testing.T) {
 	w.secret("s3", s3Server().credentials)
 	encryption := &v1alpha1.ArchiveEncryption{IdentitySecret: v1alpha1.SecretName{Name: "backup-key"}}
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-		Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: bucket, Encryption: encryption},
+		Namespace: w.namespace, Name: "demo",
+		Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: bucket, Encryption: encryption},
 	}))
 	w.kubectl("patch", "etcdarchive", "demo", "--type=merge", "-p", `{"spec":{"interval":"1s"}}`)
 

@@ -12,7 +12,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,11 +28,11 @@ func TestManifests_NoOpEditRestartsNoMember(t *testing.T) {
 	for _, template := range []*v1alpha1.PodSpec{
 		{Resources: &corev1.ResourceRequirements{}, Affinity: &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{}}},
 		{SecurityContext: &corev1.PodSecurityContext{}},
-		{TerminationGracePeriodSeconds: ptr.To(int64(30)), SchedulerName: ptr.To(corev1.DefaultSchedulerName)},
+		{TerminationGracePeriodSeconds: new(int64(30)), SchedulerName: new(corev1.DefaultSchedulerName)},
 	} {
 		c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 			s.PodTemplate = &v1alpha1.PodTemplate{Spec: template}
-			s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: ptr.To(int64(100))} // the default on 1Gi
+			s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(100))} // the default on 1Gi
 		})
 		c.ready()
 		w.atRest()

@@ -13,7 +13,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/manual"
@@ -175,7 +174,7 @@ func (r *reader) useStore(s recipeStore) {
 // startSampleDirectory applies config/samples/production under the manual's name for a cluster, with one small member.
 func (r *reader) startSampleDirectory(s recipeStore) {
 	r.t.Helper()
-	class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "members-" + r.namespace}}
+	class := &schedulingv1.PriorityClass{Name: "members-" + r.namespace}
 	r.t.Cleanup(func() { r.must(client.IgnoreNotFound(r.Client.Delete(context.Background(), class))) })
 	local := strings.NewReplacer("shop", r.namespace, ": production", ": demo", "quorate-members", class.Name,
 		"fast-ssd", "standard", "replicas: 3", "replicas: 1", `cpu: "2"`, "cpu: 100m", "memory: 8Gi", "memory: 256Mi",

@@ -46,7 +46,7 @@ func TestPlatformSample_OneBaseServesTwoTeams(t *testing.T) {
 // copyPlatformSample copies config/samples/platform for the test's namespaces, with one small member in the base.
 func (r *reader) copyPlatformSample(s recipeStore, pay, shop *world) {
 	r.t.Helper()
-	class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "members-" + r.namespace}}
+	class := &schedulingv1.PriorityClass{Name: "members-" + r.namespace}
 	r.t.Cleanup(func() { r.must(client.IgnoreNotFound(r.Client.Delete(context.Background(), class))) })
 	dir := filepath.Join(r.dir, "platform")
 	r.must(os.CopyFS(dir, os.DirFS(filepath.Join(r.Root, "config", "samples", "platform"))))

@@ -115,7 +115,7 @@ func TestOperator_HealthProbesAndRestrictedPodSecurity(t *testing.T) {
 	pod := pods[0].Spec.DeepCopy()
 	pod.ServiceAccountName, pod.NodeName, pod.PriorityClassName, pod.Priority = "default", "", "", nil
 	_, err = w.Clientset.CoreV1().Pods(w.namespace).Create(w.ctx, &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "operator"}, Spec: *pod,
+		Name: "operator", Spec: *pod,
 	}, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	if err != nil {
 		t.Errorf("the operator's Pod does not comply with the Pod Security level restricted: %v", err)

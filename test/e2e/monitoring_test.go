@@ -24,7 +24,6 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -43,7 +42,7 @@ func TestMonitoring_HealthyClusterFillsDashboardsWithoutAlerts(t *testing.T) {
 	c, waiting := w.create("demo", spec(3)), w.create("paused", spec(1))
 	c.ready()
 	waiting.ready()
-	waiting.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }) // a dashboard shows what the cluster waits for
+	waiting.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }) // a dashboard shows what the cluster waits for
 	w.archive("demo", w.archiveVolume(), nil)
 	go c.writeNowAndThen(t.Context())
 	p := w.prometheus()

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -90,7 +89,6 @@ func (w *world) awaitNoOperator(ctx context.Context) error {
 }
 
 func (w *world) removeLease(ctx context.Context) error {
-	return client.IgnoreNotFound(w.Client.Delete(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-		Namespace: framework.OperatorNamespace, Name: "quorate.quorate.dev",
-	}}))
+	return client.IgnoreNotFound(w.Client.Delete(ctx, &coordinationv1.Lease{
+		Namespace: framework.OperatorNamespace, Name: "quorate.quorate.dev"}))
 }

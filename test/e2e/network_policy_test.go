@@ -66,9 +66,8 @@ func TestNetworkPolicy_FollowsSpec(t *testing.T) {
 }
 
 func (c *cluster) networkPolicy() *networkingv1.NetworkPolicy {
-	return &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{
-		Namespace: c.namespace, Name: network.NetworkPolicyName(c.key.Name),
-	}}
+	return &networkingv1.NetworkPolicy{
+		Namespace: c.namespace, Name: network.NetworkPolicyName(c.key.Name)}
 }
 
 // ingressPorts describes how many peers may reach each port. An allow-all rule has neither ports nor peers.

@@ -12,7 +12,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -21,11 +20,11 @@ import (
 )
 
 func (c *cluster) service(name string) *corev1.Service {
-	return &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}
+	return &corev1.Service{Namespace: c.namespace, Name: name}
 }
 
 func (c *cluster) pdb() *policyv1.PodDisruptionBudget {
-	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: c.key.Name}}
+	return &policyv1.PodDisruptionBudget{Namespace: c.namespace, Name: c.key.Name}
 }
 
 func TestObjects_DeletedServicesAndPDBRecreated(t *testing.T) {
@@ -69,7 +68,7 @@ func TestObjects_EditedServicesAndPDBRepaired(t *testing.T) {
 	peers := c.service(metadata.PeerServiceName("demo"))
 	c.must(c.Edit(c.ctx, peers, func() { peers.Spec.PublishNotReadyAddresses = false }))
 	pdb := c.pdb()
-	c.must(c.Edit(c.ctx, pdb, func() { pdb.Spec.MinAvailable = ptr.To(intstr.FromInt32(0)) }))
+	c.must(c.Edit(c.ctx, pdb, func() { pdb.Spec.MinAvailable = new(intstr.FromInt32(0)) }))
 
 	c.eventually("waiting until the Services are repaired", settle, func(ctx context.Context) string {
 		for _, svc := range []*corev1.Service{clients, peers} {

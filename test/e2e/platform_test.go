@@ -118,7 +118,7 @@ func TestPlacement_MajorityOnOneNodeReportedAndPrevented(t *testing.T) {
 	w.localOnly()
 	spread := w.create("spread", spec(3, template(func(t *v1alpha1.PodTemplate) {
 		t.Spec = &v1alpha1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{{
-			TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, MinDomains: ptr.To[int32](3), WhenUnsatisfiable: corev1.DoNotSchedule,
+			TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, MinDomains: new(int32(3)), WhenUnsatisfiable: corev1.DoNotSchedule,
 		}}}
 	})))
 	if q := spread.ready().Status.Quorum; q.MajorityNode != nil || q.MajorityZone != nil {

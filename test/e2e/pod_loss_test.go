@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -48,7 +47,7 @@ func TestPodLoss_EphemeralMemberReplaced(t *testing.T) {
 		t.Run(string(medium), func(t *testing.T) {
 			t.Parallel()
 			c := newWorld(t).create("cache", v1alpha1.EtcdClusterSpec{
-				Replicas: ptr.To[int32](3),
+				Replicas: new(int32(3)),
 				Storage:  v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{Medium: &medium}},
 			})
 			c.ready()

@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -143,7 +142,7 @@ func TestPreemption_ResizeSparesAnotherClustersVoter(t *testing.T) {
 // createPriorityClass returns the name of a new class that outranks Pods without one.
 func (w *world) createPriorityClass() string {
 	w.t.Helper()
-	class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "members-" + w.namespace}, Value: 1000}
+	class := &schedulingv1.PriorityClass{Name: "members-" + w.namespace, Value: 1000}
 	w.must(w.Client.Create(w.ctx, class))
 	w.atLast("delete the PriorityClass", func(ctx context.Context) error { return w.Client.Delete(ctx, class) })
 	return class.Name

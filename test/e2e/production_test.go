@@ -161,7 +161,7 @@ func (r *reader) applyProductionSample(endpoint string) *cluster {
 	file := filepath.Join(r.t.TempDir(), "production.yaml")
 	r.must(os.WriteFile(file, []byte(manifest), 0o600))
 	r.t.Cleanup(func() {
-		class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "quorate-members"}}
+		class := &schedulingv1.PriorityClass{Name: "quorate-members"}
 		r.must(client.IgnoreNotFound(r.Client.Delete(context.Background(), class)))
 	})
 	r.kubectl("apply", "-f", file)

@@ -42,7 +42,7 @@ func TestRecovery_BadImageOnAllMembersLosesNothing(t *testing.T) {
 	image := func(repository *string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) { s.Image = &v1alpha1.ImageSpec{Repository: repository} }
 	}
-	c.edit(image(ptr.To("quorate.dev/no-such-image")))
+	c.edit(image(new("quorate.dev/no-such-image")))
 	pods, err := c.members.Pods(c.ctx)
 	c.must(err)
 	for _, p := range pods {
@@ -76,7 +76,7 @@ func (c *cluster) others(than string) []string {
 func (c *cluster) unseen(do func()) {
 	c.t.Helper()
 	before := c.get().Spec.Paused
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) })
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) })
 	c.condition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
 	defer c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = before })
 	do()
@@ -235,7 +235,7 @@ func (c *cluster) retainPersistentVolume(pvc *corev1.PersistentVolumeClaim) {
 	c.t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
-		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pvc.Spec.VolumeName}}
+		pv := &corev1.PersistentVolume{Name: pvc.Spec.VolumeName}
 		if err := client.IgnoreNotFound(c.Client.Delete(ctx, pv)); err != nil {
 			c.t.Errorf("remove PersistentVolume %s: %v", pv.Name, err)
 		}
@@ -249,9 +249,7 @@ func (c *cluster) bringBack(pvc *corev1.PersistentVolumeClaim) {
 	c.kubectl("patch", "pv", pvc.Spec.VolumeName, "--type=merge", "--patch",
 		`{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`)
 	again := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: pvc.Namespace, Name: pvc.Name, Labels: pvc.Labels, Annotations: map[string]string{},
-		},
+		Namespace: pvc.Namespace, Name: pvc.Name, Labels: pvc.Labels, Annotations: map[string]string{},
 		Spec: pvc.Spec,
 	}
 	for key, value := range pvc.Annotations {

@@ -23,15 +23,15 @@ func TestImage_UnavailableReportedUntilEdited(t *testing.T) {
 	}{
 		"a registry that does not answer": {
 			bad: func(s *v1alpha1.EtcdClusterSpec) {
-				s.Image = &v1alpha1.ImageSpec{Repository: ptr.To("localhost:1/etcd")} // nothing listens there
+				s.Image = &v1alpha1.ImageSpec{Repository: new("localhost:1/etcd")} // nothing listens there
 			},
 			good:    func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil },
 			message: "cannot be pulled",
 		},
 		"a version without an image": {
 			bad: func(s *v1alpha1.EtcdClusterSpec) {
-				s.Version = ptr.To(scope.EtcdMinor() + ".99")
-				s.Image = &v1alpha1.ImageSpec{PullPolicy: ptr.To(corev1.PullNever)}
+				s.Version = new(scope.EtcdMinor() + ".99")
+				s.Image = &v1alpha1.ImageSpec{PullPolicy: new(corev1.PullNever)}
 			},
 			good:    version(scope.Etcd()),
 			message: "pullPolicy is Never",

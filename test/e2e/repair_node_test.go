@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/framework"
@@ -22,7 +21,7 @@ func evictedSoon(s *v1alpha1.EtcdClusterSpec) {
 	for _, key := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
 		s.PodTemplate.Spec.Tolerations = append(s.PodTemplate.Spec.Tolerations, corev1.Toleration{
 			Key: key, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute,
-			TolerationSeconds: ptr.To[int64](2),
+			TolerationSeconds: new(int64(2)),
 		})
 	}
 }
@@ -63,7 +62,7 @@ func TestRepair_InMemoryMemberAfterReboot(t *testing.T) {
 	w.localOnly()
 	memory := v1alpha1.EphemeralMemory
 	c := w.create("cache", v1alpha1.EtcdClusterSpec{
-		Replicas: ptr.To[int32](3), Storage: v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{Medium: &memory}},
+		Replicas: new(int32(3)), Storage: v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{Medium: &memory}},
 	})
 	c.ready()
 	ids := c.ids()

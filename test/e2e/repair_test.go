@@ -97,7 +97,7 @@ func (c *cluster) annotate(name, value string) {
 // loseVolumes deletes the members' Pods, PVCs and PersistentVolumes before the operator can react.
 func (c *cluster) loseVolumes(members ...string) {
 	c.t.Helper()
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) })
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) })
 	c.condition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
 	for _, name := range members {
 		pod := c.pod(name)
@@ -105,7 +105,7 @@ func (c *cluster) loseVolumes(members ...string) {
 		c.must(c.Client.Delete(c.ctx, pvc))
 		c.deletePod(name, 0)
 		c.must(c.AwaitGone(c.ctx, pvc))
-		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pvc.Spec.VolumeName}}
+		pv := &corev1.PersistentVolume{Name: pvc.Spec.VolumeName}
 		if err := c.Client.Delete(c.ctx, pv); err != nil && !apierrors.IsNotFound(err) {
 			c.t.Fatal(err)
 		}

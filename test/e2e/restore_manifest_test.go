@@ -33,7 +33,7 @@ func TestRestore_ManifestAppliesAfterRollback(t *testing.T) {
 				w.kubectl("apply", fmt.Sprint("--server-side=", serverSide), "--filename="+file)
 			}
 			w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-				ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
+				Namespace: w.namespace, Name: "demo",
 				Spec: v1alpha1.EtcdArchiveSpec{
 					ClusterName: "demo", Destination: w.archiveVolume(), Interval: &metav1.Duration{Duration: time.Second},
 				},

@@ -15,7 +15,7 @@ import (
 func TestRollout_EphemeralMembersRelocatedButUpgradedInPlace(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("cache", v1alpha1.EtcdClusterSpec{
-		Replicas: ptr.To[int32](3), Version: ptr.To(releases.Etcd36),
+		Replicas: new(int32(3)), Version: new(releases.Etcd36),
 		Storage: v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}},
 	})
 	c.ready()
@@ -33,7 +33,7 @@ func TestRollout_EphemeralMembersRelocatedButUpgradedInPlace(t *testing.T) {
 	watched := c.membership()
 	before, start = c.incarnations(), time.Now()
 	c.edit(template(func(t *v1alpha1.PodTemplate) {
-		t.Spec = &v1alpha1.PodSpec{TerminationGracePeriodSeconds: ptr.To[int64](40)}
+		t.Spec = &v1alpha1.PodSpec{TerminationGracePeriodSeconds: new(int64(40))}
 	}))
 	c.ready()
 	t.Logf("three members were relocated in %s", time.Since(start).Round(100*time.Millisecond))

@@ -84,8 +84,8 @@ func (c *cluster) readyWithoutLowNames(cause string) {
 func (w *world) limitPods(pods int64) *corev1.ResourceQuota {
 	w.t.Helper()
 	quota := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "room"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: *resource.NewQuantity(pods, resource.DecimalSI)}},
+		Namespace: w.namespace, Name: "room",
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: *resource.NewQuantity(pods, resource.DecimalSI)}},
 	}
 	w.must(w.Client.Create(w.ctx, quota))
 	w.eventually("waiting until the quota is in force", settle, func(ctx context.Context) string {

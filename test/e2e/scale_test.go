@@ -64,7 +64,7 @@ func TestScale_StuckLearnerReportedAndRemoved(t *testing.T) {
 	ids := c.ids()
 	w := c.write()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
-		s.Replicas = ptr.To[int32](5)
+		s.Replicas = new(int32(5))
 		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{NodeSelector: unschedulable}}
 	})
 	c.await("waiting until the learner is reported", func(obj *v1alpha1.EtcdCluster) string {
@@ -75,7 +75,7 @@ func TestScale_StuckLearnerReportedAndRemoved(t *testing.T) {
 		}
 		return "no learner demo-3 with a message: " + framework.ShortStatus(obj)
 	})
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Replicas, s.PodTemplate = ptr.To[int32](3), nil })
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Replicas, s.PodTemplate = new(int32(3)), nil })
 	c.ready()
 	c.sameMembers(ids)
 	c.onlyVolumesOfMembers()
@@ -93,7 +93,7 @@ func TestScale_LearnerWithoutSnapshotAddedAgain(t *testing.T) {
 	undo, err := c.HangSnapshots(c.ctx, c.namespace, "demo-0")
 	c.must(err)
 	t.Cleanup(func() { _ = undo() }) // the test checks the error of its own call
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = ptr.To[int32](3) })
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = new(int32(3)) })
 	c.await("waiting until the learner is removed", func(obj *v1alpha1.EtcdCluster) string {
 		if strings.Contains(fmt.Sprint(obj.Status.Recent), "the leader's snapshot never reached it") {
 			return ""

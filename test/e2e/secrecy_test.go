@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"net"
 	"net/http"
@@ -72,9 +73,7 @@ func TestSecrecy_NoCredentialInDiagnostics(t *testing.T) {
 
 	texts := w.collectDiagnostics()
 	for _, cluster := range []string{"demo", "bad-key", "bad-password"} {
-		for file, text := range w.unpackReport(cluster) {
-			texts[file] = text
-		}
+		maps.Copy(texts, w.unpackReport(cluster))
 	}
 	for place, text := range texts {
 		for name, marker := range m {
@@ -172,7 +171,7 @@ func (w *world) failArchives(m markers) {
 		}
 		w.secret(name, store.credentials)
 		w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name},
+			Namespace: w.namespace, Name: name,
 			Spec: v1alpha1.EtcdArchiveSpec{
 				ClusterName: "demo", Encryption: encryption,
 				Destination: store.destination(new("http://store.invalid"), &v1alpha1.SecretName{Name: name}),

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -21,16 +20,15 @@ func TestTLS_SecretWithWrongTypeReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) })
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) })
 	c.condition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
-		Namespace: c.namespace, Name: certs.CertificateSecretName("demo", state.ClientCertificate),
-	}}
+	secret := &corev1.Secret{
+		Namespace: c.namespace, Name: certs.CertificateSecretName("demo", state.ClientCertificate)}
 	c.must(c.Client.Get(c.ctx, client.ObjectKeyFromObject(secret), secret))
 	c.must(c.Client.Delete(c.ctx, secret))
 	opaque := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: secret.Name, Labels: secret.Labels},
-		Type:       corev1.SecretTypeOpaque,
+		Namespace: c.namespace, Name: secret.Name, Labels: secret.Labels,
+		Type: corev1.SecretTypeOpaque,
 	}
 	c.must(c.Client.Create(c.ctx, opaque))
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = nil })

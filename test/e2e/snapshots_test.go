@@ -30,7 +30,7 @@ func TestArchive_NamedBackupsAndScheduledSnapshots(t *testing.T) {
 	c.etcdctl("demo-0", "del", "", "--prefix")
 	c.empty(named)
 
-	archive := &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"}}
+	archive := &v1alpha1.EtcdArchive{Namespace: w.namespace, Name: "demo"}
 	w.must(w.Edit(w.ctx, archive, func() { archive.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "* * * * *"} }))
 	later := c.fill()
 	w.snapshotAfter("demo", time.Now())
@@ -39,14 +39,14 @@ func TestArchive_NamedBackupsAndScheduledSnapshots(t *testing.T) {
 	if !apierrors.IsNotFound(err) {
 		t.Errorf("an archiver still runs although snapshots are scheduled: %v", err)
 	}
-	from := v1alpha1.RestoreSource{ArchiveName: ptr.To("demo")}
+	from := v1alpha1.RestoreSource{ArchiveName: new("demo")}
 	again := w.create("again", spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Restore = &v1alpha1.RestoreSpec{From: from} }))
 	again.ready()
 	again.holds(later)
 
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Restore = &v1alpha1.RestoreSpec{
-			From: from, To: &v1alpha1.RestoreTarget{BackupName: ptr.To("before-upgrade")}, Replaces: mistaken.Status.ClusterID,
+			From: from, To: &v1alpha1.RestoreTarget{BackupName: new("before-upgrade")}, Replaces: mistaken.Status.ClusterID,
 			LeasedKeys: new(v1alpha1.LeasedKeysRestore),
 		}
 	})
@@ -65,7 +65,7 @@ func TestArchive_NamedBackupsAndScheduledSnapshots(t *testing.T) {
 func (w *world) backup(name string) {
 	w.t.Helper()
 	b := &v1alpha1.EtcdBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}, Spec: v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
+		Namespace: w.namespace, Name: name, Spec: v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
 	}
 	w.must(w.Client.Create(w.ctx, b))
 	w.eventually("waiting until "+name+" is stored", settle, func(ctx context.Context) string {

@@ -14,7 +14,6 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -28,7 +27,7 @@ func smallLog(s *v1alpha1.EtcdClusterSpec) {
 	if s.Etcd == nil {
 		s.Etcd = &v1alpha1.EtcdOptions{}
 	}
-	s.Etcd.SnapshotCount = ptr.To[int64](100)
+	s.Etcd.SnapshotCount = new(int64(100))
 	s.Etcd.ExtraArgs = []v1alpha1.ExtraArg{{Name: "max-wals", Value: "1"}}
 }
 
@@ -40,7 +39,7 @@ func TestSpace_VolumeGrowthResolvesFullQuota(t *testing.T) {
 	sharedDisk.Lock()
 	defer sharedDisk.Unlock()
 	c := newWorld(t).create("demo", spec(3, volumeSize("512Mi"), smallLog, func(s *v1alpha1.EtcdClusterSpec) {
-		s.Storage.MaxSize = ptr.To(resource.MustParse("1Gi"))
+		s.Storage.MaxSize = new(resource.MustParse("1Gi"))
 	}))
 	c.ready()
 	w := c.write()
@@ -81,7 +80,7 @@ func TestSpace_DefragmentsLeaderLast(t *testing.T) {
 // defragmentsEarly lets fragment cause a defragmentation.
 func defragmentsEarly(s *v1alpha1.EtcdClusterSpec) {
 	s.Maintenance = &v1alpha1.MaintenanceSpec{Defragmentation: &v1alpha1.Defragmentation{
-		MinUnused: ptr.To(resource.MustParse("20Mi")),
+		MinUnused: new(resource.MustParse("20Mi")),
 	}}
 }
 

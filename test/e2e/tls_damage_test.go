@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -130,7 +129,7 @@ func (c *cluster) deleteSecret(name string) types.UID {
 // overwriteKey replaces the Secret's private key with garbage.
 func (c *cluster) overwriteKey(name string) {
 	c.t.Helper()
-	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}
+	s := &corev1.Secret{Namespace: c.namespace, Name: name}
 	c.must(c.Edit(c.ctx, s, func() { s.Data[corev1.TLSPrivateKeyKey] = []byte("garbage") }))
 }
 

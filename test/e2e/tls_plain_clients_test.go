@@ -25,7 +25,7 @@ func TestPlainClients_KeepServiceNameAndPlainText(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	helm := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "old-etcd"},
+		Namespace: w.namespace, Name: "old-etcd",
 		Spec: corev1.ServiceSpec{
 			Selector: map[string]string{"app.kubernetes.io/name": "previous"},
 			Ports:    []corev1.ServicePort{{Name: "client", Port: 2379}},

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -85,7 +84,7 @@ func TestCARotation_SingleMember(t *testing.T) {
 func TestCARotation_EphemeralMembersReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("cache", v1alpha1.EtcdClusterSpec{
-		Replicas:        ptr.To[int32](3),
+		Replicas:        new(int32(3)),
 		MinReadySeconds: new(int32(0)),
 		Storage:         v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}},
 		TLS:             &v1alpha1.TLSSpec{ClientGrace: &metav1.Duration{}},

@@ -130,9 +130,7 @@ func (c *cluster) bring(name string, data, changes map[string][]byte) {
 		}
 	}
 	s := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.namespace, Name: name, Labels: map[string]string{metadata.LabelCluster: c.key.Name},
-		},
+		Namespace: c.namespace, Name: name, Labels: map[string]string{metadata.LabelCluster: c.key.Name},
 		Data: data, // Opaque, because a kubernetes.io/tls Secret cannot lack a key
 	}
 	err := c.Client.Create(c.ctx, s)

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -46,7 +45,7 @@ func certificateLifetime(d time.Duration) func(*v1alpha1.TLSSpec) {
 }
 
 func caRotation(text string) func(*v1alpha1.TLSSpec) {
-	return func(s *v1alpha1.TLSSpec) { s.CARotation = ptr.To(text) }
+	return func(s *v1alpha1.TLSSpec) { s.CARotation = new(text) }
 }
 
 // secret gets a Secret in the cluster's namespace.

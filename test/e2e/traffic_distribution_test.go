@@ -12,7 +12,6 @@ import (
 	"google.golang.org/grpc"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -27,7 +26,7 @@ func trafficDistribution(value *string) func(*v1alpha1.EtcdClusterSpec) {
 
 func (w *world) acceptsDistribution(value string) bool {
 	w.t.Helper()
-	svc := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "trial"}}
+	svc := &corev1.Service{Namespace: w.namespace, Name: "trial"}
 	svc.Spec.Ports, svc.Spec.TrafficDistribution = []corev1.ServicePort{{Port: 1}}, &value
 	err := w.Client.Create(w.ctx, svc, client.DryRunAll)
 	if !apierrors.IsInvalid(err) {

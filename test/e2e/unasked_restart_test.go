@@ -49,7 +49,7 @@ func TestUnaskedRestart_WaitingPodGetsNoMembersRoom(t *testing.T) {
 	c.ready()
 	writing := c.write()
 	like := c.pod("demo-0").Spec
-	batch := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "batch"}, Spec: corev1.PodSpec{
+	batch := &corev1.Pod{Namespace: w.namespace, Name: "batch", Spec: corev1.PodSpec{
 		SecurityContext: like.SecurityContext,
 		Containers: []corev1.Container{
 			{Name: "batch", Image: "quorate.local/pause:1", Resources: room, SecurityContext: like.Containers[0].SecurityContext},

@@ -62,7 +62,7 @@ func TestUndo_KubernetesNamespaceAndObjects(t *testing.T) {
 	w.must(s.api.Patch(w.ctx, shopObject("example.com/v1/Widget", "blue"),
 		client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 	s.remove(shopObject("v1/Namespace", "shop"), shopObject("v1/PersistentVolume", "cache"))
-	rival := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "rival"}, Spec: admin.Spec}
+	rival := &corev1.Service{Namespace: "default", Name: "rival", Spec: admin.Spec}
 	w.must(s.api.Create(w.ctx, rival))
 	s.write("later", "kept")
 	w.archived("demo")

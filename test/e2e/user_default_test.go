@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
@@ -82,8 +80,8 @@ func TestRecovery_PlanNamesMissingAccessSpec(t *testing.T) {
 	c.loseWithArchive()
 	c.createAgain(spec(1))
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-		Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
+		Namespace: w.namespace, Name: "demo",
+		Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: volume},
 	}))
 	loss := c.proposes("archive/demo")
 	if !strings.Contains(loss.Plan[0], "Set spec.access before you approve") {

@@ -44,7 +44,7 @@ func forGateway(s *v1alpha1.EtcdUserSpec) {
 
 func (w *world) editUser(name string, change func(*v1alpha1.EtcdUserSpec)) {
 	w.t.Helper()
-	u := &v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}}
+	u := &v1alpha1.EtcdUser{Namespace: w.namespace, Name: name}
 	w.must(w.Edit(w.ctx, u, func() { change(&u.Spec) }))
 }
 

@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -29,7 +28,7 @@ func attributesClass(name string) func(*v1alpha1.EtcdClusterSpec) {
 // keepsAttributesClass reports whether the API server has the feature gate VolumeAttributesClass.
 func (w *world) keepsAttributesClass() bool {
 	w.t.Helper()
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "trial"}}
+	pvc := &corev1.PersistentVolumeClaim{Namespace: w.namespace, Name: "trial"}
 	pvc.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
 	pvc.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
 	pvc.Spec.VolumeAttributesClassName = new("trial")
@@ -160,7 +159,7 @@ func TestVolumeAttributes_QuotaRefusesClass(t *testing.T) {
 	if !w.keepsAttributesClass() {
 		t.Skip("this Kubernetes has no VolumeAttributesClasses, and so no quotas for them")
 	}
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "fast-disks"}}
+	quota := &corev1.ResourceQuota{Namespace: w.namespace, Name: "fast-disks"}
 	quota.Spec.Hard = corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: resource.MustParse("0")}
 	quota.Spec.ScopeSelector = &corev1.ScopeSelector{MatchExpressions: []corev1.ScopedResourceSelectorRequirement{{
 		ScopeName: corev1.ResourceQuotaScopeVolumeAttributesClass, Operator: corev1.ScopeSelectorOpIn, Values: []string{"fast"},

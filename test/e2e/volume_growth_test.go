@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -23,12 +22,12 @@ import (
 // fixedQuota does not follow the volume size, so that an expansion restarts no member.
 func fixedQuota(size string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) {
-		s.Etcd = &v1alpha1.EtcdOptions{QuotaBackendBytes: ptr.To(resource.MustParse(size))}
+		s.Etcd = &v1alpha1.EtcdOptions{QuotaBackendBytes: new(resource.MustParse(size))}
 	}
 }
 
 func volumeSize(size string) func(*v1alpha1.EtcdClusterSpec) {
-	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = ptr.To(resource.MustParse(size)) }
+	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = new(resource.MustParse(size)) }
 }
 
 func TestVolumeGrowth_MemberWithoutPod(t *testing.T) {
@@ -39,8 +38,8 @@ func TestVolumeGrowth_MemberWithoutPod(t *testing.T) {
 
 	// A Pod quota prevents the lost Pod from being recreated.
 	quota := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "no-more-pods"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("2")}},
+		Namespace: c.namespace, Name: "no-more-pods",
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("2")}},
 	}
 	c.must(c.Client.Create(c.ctx, quota))
 	c.eventually("waiting until the quota is in force", settle, func(ctx context.Context) string {
@@ -67,7 +66,7 @@ func TestVolumeGrowth_RefusedByStorageClassAndReverted(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly() // its storage class "retained" does not permit expansions
 	c := w.create("demo", spec(1, fixedQuota("64Mi"), reclaim(v1alpha1.ReclaimDelete), func(s *v1alpha1.EtcdClusterSpec) {
-		s.Storage.StorageClassName = ptr.To("retained")
+		s.Storage.StorageClassName = new("retained")
 	}))
 	c.ready()
 	data := c.fill()

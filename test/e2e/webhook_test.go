@@ -20,7 +20,6 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
@@ -114,7 +113,7 @@ func (w *world) rewriteImages(rewrite func(before, image string) string) {
 // webhookForPods registers this server as a webhook for the Pods of the namespace.
 func (w *world) webhookForPods(server *httptest.Server) *admissionregistrationv1.MutatingWebhookConfiguration {
 	return &admissionregistrationv1.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: w.namespace},
+		Name: w.namespace,
 		Webhooks: []admissionregistrationv1.MutatingWebhook{{
 			Name: "images.example.com", AdmissionReviewVersions: []string{"v1"},
 			ClientConfig: admissionregistrationv1.WebhookClientConfig{
@@ -126,11 +125,9 @@ func (w *world) webhookForPods(server *httptest.Server) *admissionregistrationv1
 				Operations: []admissionregistrationv1.OperationType{
 					admissionregistrationv1.Create, admissionregistrationv1.Update,
 				},
-				Rule: admissionregistrationv1.Rule{
-					APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"},
-				},
+				APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"},
 			}},
-			SideEffects: ptr.To(admissionregistrationv1.SideEffectClassNone),
+			SideEffects: new(admissionregistrationv1.SideEffectClassNone),
 		}},
 	}
 }
@@ -160,6 +157,6 @@ func rewritten(
 	}
 	encoded, err := json.Marshal(patch)
 	return &admissionv1.AdmissionResponse{
-		UID: r.UID, Allowed: true, Patch: encoded, PatchType: ptr.To(admissionv1.PatchTypeJSONPatch),
+		UID: r.UID, Allowed: true, Patch: encoded, PatchType: new(admissionv1.PatchTypeJSONPatch),
 	}, err
 }

@@ -99,8 +99,8 @@ func (m *Model) at(peerURL, askingPod string) *process {
 	if m.isolated[askingPod] {
 		return nil
 	}
-	for i := len(m.running) - 1; i >= 0; i-- {
-		if p := m.running[i]; p.cfg.PeerURL == peerURL && p.cfg.PodUID != askingPod {
+	for _, p := range slices.Backward(m.running) {
+		if p.cfg.PeerURL == peerURL && p.cfg.PodUID != askingPod {
 			if m.isolated[p.cfg.PodUID] {
 				return nil
 			}

@@ -33,7 +33,7 @@ func Negotiable(ctx context.Context, address string, client tls.Certificate) ([]
 		if err == nil {
 			_ = conn.Close() // nothing was written
 			accepted = append(accepted, name)
-		} else if alert := (*net.OpError)(nil); !errors.As(err, &alert) || alert.Op != "remote error" {
+		} else if alert, is := errors.AsType[*net.OpError](err); !is || alert.Op != "remote error" {
 			return nil, fmt.Errorf("offer %s to %s: %w", name, address, err)
 		}
 	}

@@ -67,7 +67,7 @@ func (k *kustomization) must(err error) {
 }
 
 func (k *kustomization) namespaceObject() *corev1.Namespace {
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: k.namespace}}
+	return &corev1.Namespace{Name: k.namespace}
 }
 
 func (k *kustomization) checkHealthWith(options polling.Options) {

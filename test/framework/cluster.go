@@ -23,10 +23,10 @@ import (
 
 // CreateNamespace creates a namespace that enforces the Pod Security level restricted.
 func (e *Environment) CreateNamespace(ctx context.Context, name string) error {
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
+	ns := &corev1.Namespace{Name: name, Labels: map[string]string{
 		"pod-security.kubernetes.io/enforce": "restricted",
 		"quorate.dev/test":                   "e2e",
-	}}}
+	}}
 	if err := e.Client.Create(ctx, ns); err != nil {
 		return fmt.Errorf("create namespace %s: %w", name, err)
 	}
@@ -37,7 +37,7 @@ func (e *Environment) CreateNamespace(ctx context.Context, name string) error {
 // protection off, and retries until admission has seen the change.
 func (e *Environment) DeleteNamespace(ctx context.Context, name string) error {
 	err := retry.OnError(editing, apierrors.IsForbidden, func() error {
-		refusal := e.Client.Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		refusal := e.Client.Delete(ctx, &corev1.Namespace{Name: name})
 		if !apierrors.IsForbidden(refusal) {
 			return client.IgnoreNotFound(refusal)
 		}

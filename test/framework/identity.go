@@ -72,11 +72,10 @@ func (i Identity) TurnedAway(ctx context.Context, address string) error {
 		_, err = conn.Read(make([]byte, 1))
 		_ = conn.Close()
 	}
-	var operation *net.OpError
-	switch {
+	switch operation, is := errors.AsType[*net.OpError](err); {
 	case err == nil:
 		return fmt.Errorf("%w: the server sent data", ErrLetIn)
-	case errors.As(err, &operation) && operation.Op == "remote error": // an alert of TLS
+	case is && operation.Op == "remote error": // an alert of TLS
 		return nil
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return fmt.Errorf("%w: the server waits for requests", ErrLetIn)

@@ -38,7 +38,7 @@ func Fetch(ctx context.Context, url, token string) (code int, page string, err e
 
 // Token returns a token of a ServiceAccount, which it creates if necessary.
 func (e *Environment) Token(ctx context.Context, namespace, name string) (string, error) {
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	account := &corev1.ServiceAccount{Namespace: namespace, Name: name}
 	if err := client.IgnoreAlreadyExists(e.Client.Create(ctx, account)); err != nil {
 		return "", fmt.Errorf("create ServiceAccount %s: %w", name, err)
 	}
@@ -57,9 +57,9 @@ func (e *Environment) MetricsToken(ctx context.Context, namespace, name string) 
 		return "", fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
 	binding := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: namespace + "-" + name, OwnerReferences: []metav1.OwnerReference{
+		Name: namespace + "-" + name, OwnerReferences: []metav1.OwnerReference{
 			{APIVersion: "v1", Kind: "Namespace", Name: namespace, UID: owner.UID},
-		}},
+		},
 		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "quorate-metrics-reader"},
 		Subjects: []rbacv1.Subject{{Kind: "ServiceAccount", Name: name, Namespace: namespace}},
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -47,7 +46,7 @@ func (e *Environment) onNode(ctx context.Context, node string, cause, cure []str
 // Cordon makes a node unschedulable, or schedulable again.
 func (e *Environment) Cordon(ctx context.Context, node string, on bool) error {
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec": {"unschedulable": %t}}`, on))
-	return e.Client.Patch(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}, patch)
+	return e.Client.Patch(ctx, &corev1.Node{Name: node}, patch)
 }
 
 // NodeIsReady returns a check for Eventually: Kubernetes considers the node ready, or knows that it has failed.

@@ -63,7 +63,7 @@ func (e *Environment) FailNode(ctx context.Context, node string, fault NodeFault
 }
 
 func (f *NodeFailure) renewLease(ctx context.Context) error {
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: corev1.NamespaceNodeLease, Name: f.node}}
+	lease := &coordinationv1.Lease{Namespace: corev1.NamespaceNodeLease, Name: f.node}
 	patch := fmt.Appendf(nil, `{"spec": {"renewTime": %q}}`, time.Now().UTC().Format(metav1.RFC3339Micro))
 	return f.env.Client.Patch(ctx, lease, client.RawPatch(types.MergePatchType, patch))
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -24,7 +23,7 @@ func refusedWith(t *testing.T, what string, err error, want string) {
 func TestEtcdArchive_SnapshotSchedules(t *testing.T) {
 	namespace := newNamespace(t)
 	archive := &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "demo"},
+		Namespace: namespace, Name: "demo",
 		Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: v1alpha1.ArchiveDestination{
 			Volume: &v1alpha1.VolumeDestination{ClaimName: "archive"},
 		}},
@@ -51,7 +50,7 @@ func TestEtcdBackup_NameAndImmutability(t *testing.T) {
 	namespace := newNamespace(t)
 	backup := func(name string) *v1alpha1.EtcdBackup {
 		return &v1alpha1.EtcdBackup{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
+			Namespace: namespace, Name: name, Spec: v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
 		}
 	}
 	for name, want := range map[string]string{

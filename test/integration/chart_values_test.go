@@ -63,7 +63,7 @@ func schemaPaths(path string, schema map[string]any) []string {
 // at returns the value at the path, or nil.
 func at(values map[string]any, path string) any {
 	var value any = values
-	for _, name := range strings.Split(path, ".") {
+	for name := range strings.SplitSeq(path, ".") {
 		children, _ := value.(map[string]any)
 		value = children[name]
 	}

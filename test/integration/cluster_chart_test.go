@@ -11,7 +11,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -183,7 +182,7 @@ func lookupFlags(t *testing.T, namespace string) []string {
 	t.Helper()
 	kubeconfig, err := server.Kubeconfig()
 	if err == nil {
-		err = server.Client.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "kube-root-ca.crt"}})
+		err = server.Client.Create(t.Context(), &corev1.ConfigMap{Namespace: namespace, Name: "kube-root-ca.crt"})
 	}
 	if err != nil {
 		t.Fatal(err)

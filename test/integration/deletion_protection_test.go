@@ -103,7 +103,7 @@ func TestDeletionAfterRetain(t *testing.T) {
 	if err := deleteAll(t.Context()); !apierrors.IsForbidden(err) {
 		t.Errorf("deleting all clusters: got %v, want Forbidden", err)
 	}
-	if err := server.Client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}); err != nil {
+	if err := server.Client.Delete(t.Context(), &corev1.Namespace{Name: namespace}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "a terminating namespace can be emptied", func(ctx context.Context) bool { return deleteAll(ctx) == nil })

@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -25,7 +24,7 @@ func TestPodDryRun_ValidatesBeforeAlreadyExists(t *testing.T) {
 	cluster.Namespace, cluster.Name, cluster.UID = namespace, "demo", "uid-demo"
 	// The LimitRange comes first. Admitting a Pod without one makes the API server cache that the namespace has none.
 	for _, object := range []client.Object{&corev1.LimitRange{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "small"},
+		Namespace: namespace, Name: "small",
 		Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{
 			Type: corev1.LimitTypeContainer,
 			Max:  corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")},

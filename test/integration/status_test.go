@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/client-go/rest"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -34,19 +33,19 @@ func createClusterWithStatus(t *testing.T) *v1alpha1.EtcdCluster {
 func quorateStatus(generation int64) v1alpha1.EtcdClusterStatus {
 	status := v1alpha1.EtcdClusterStatus{
 		ObservedGeneration: &generation,
-		Replicas:           ptr.To[int32](3),
-		ReadyReplicas:      ptr.To[int32](2),
-		Selector:           ptr.To("quorate.dev/cluster=demo"),
-		ClusterID:          ptr.To("cdf818194e3a8c32"),
-		Version:            ptr.To("3.6.16"),
-		Leader:             ptr.To("demo-1"),
+		Replicas:           new(int32(3)),
+		ReadyReplicas:      new(int32(2)),
+		Selector:           new("quorate.dev/cluster=demo"),
+		ClusterID:          new("cdf818194e3a8c32"),
+		Version:            new("3.6.16"),
+		Leader:             new("demo-1"),
 		Endpoints:          []string{"http://demo-0.demo-members:2379"},
 		Quorum: &v1alpha1.QuorumStatus{
-			Voters: ptr.To[int32](3), Healthy: ptr.To[int32](2), Required: ptr.To[int32](2),
-			FailureTolerance: ptr.To[int32](0), Summary: "2/3",
+			Voters: new(int32(3)), Healthy: new(int32(2)), Required: new(int32(2)),
+			FailureTolerance: new(int32(0)), Summary: "2/3",
 		},
 		Members: []v1alpha1.MemberStatus{{
-			Name: "demo-0", ID: ptr.To("8e9e05c52164694d"), Role: v1alpha1.RoleVoter, Health: v1alpha1.HealthHealthy,
+			Name: "demo-0", ID: new("8e9e05c52164694d"), Role: v1alpha1.RoleVoter, Health: v1alpha1.HealthHealthy,
 		}},
 	}
 	meta.SetStatusCondition(&status.Conditions, metav1.Condition{
@@ -131,8 +130,8 @@ func TestStatus_RoundTrip(t *testing.T) {
 func TestStatus_WriteLeavesSpec(t *testing.T) {
 	cluster := createClusterWithStatus(t)
 	changed := cluster.DeepCopy()
-	changed.Spec.Replicas = ptr.To[int32](5)
-	changed.Status.Leader = ptr.To("demo-2")
+	changed.Spec.Replicas = new(int32(5))
+	changed.Status.Leader = new("demo-2")
 	if err := server.Client.Status().Update(t.Context(), changed); err != nil {
 		t.Fatalf("write the status: %v", err)
 	}
@@ -145,7 +144,7 @@ func TestStatus_WriteLeavesSpec(t *testing.T) {
 func TestSpec_WriteLeavesStatus(t *testing.T) {
 	cluster := createClusterWithStatus(t)
 	changed := cluster.DeepCopy()
-	changed.Status.Leader = ptr.To("demo-2")
+	changed.Status.Leader = new("demo-2")
 	if err := server.Client.Update(t.Context(), changed); err != nil {
 		t.Fatalf("write the spec: %v", err)
 	}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,8 +23,8 @@ import (
 // Cluster is the EtcdCluster shop/demo in the TLS mode, with all that the mode requires.
 func Cluster(mode v1alpha1.TLSMode, change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	c := &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo", UID: "uid-demo", Generation: 1},
-		Spec:       v1alpha1.EtcdClusterSpec{TLS: &v1alpha1.TLSSpec{Mode: &mode}},
+		Namespace: "shop", Name: "demo", UID: "uid-demo", Generation: 1,
+		Spec: v1alpha1.EtcdClusterSpec{TLS: &v1alpha1.TLSSpec{Mode: &mode}},
 	}
 	switch mode {
 	case v1alpha1.TLSCertManager:
@@ -103,9 +102,9 @@ func (o *TLS) Issue(name state.CertificateName, at time.Time) pki.Pair {
 // Source is a Secret of somebody else with a certificate, without the label by which the operator notices changes.
 func (o *TLS) Source(name string, pair, ca pki.Pair) *corev1.Secret {
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: o.Cluster.Namespace, Name: name, UID: types.UID("uid-" + name)},
-		Type:       corev1.SecretTypeTLS,
-		Data:       map[string][]byte{corev1.TLSCertKey: pair.Cert, corev1.TLSPrivateKeyKey: pair.Key, "ca.crt": ca.Cert},
+		Namespace: o.Cluster.Namespace, Name: name, UID: types.UID("uid-" + name),
+		Type: corev1.SecretTypeTLS,
+		Data: map[string][]byte{corev1.TLSCertKey: pair.Cert, corev1.TLSPrivateKeyKey: pair.Key, "ca.crt": ca.Cert},
 	}
 }
 

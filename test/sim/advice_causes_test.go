@@ -14,7 +14,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -77,7 +76,7 @@ func TestEviction_AfterCleanExitOnlyTheEventShowsIt(t *testing.T) {
 			Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"},
 		}}}
 		must(w.store.create(&eventsv1.Event{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "evicted"}, Regarding: corev1.ObjectReference{UID: p.UID},
+			Namespace: namespace, Name: "evicted", Regarding: corev1.ObjectReference{UID: p.UID},
 			Type: corev1.EventTypeWarning, Reason: "Evicted", Note: why + ". ",
 		}))
 	})

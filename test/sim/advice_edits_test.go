@@ -52,7 +52,7 @@ func TestAdvice_SecondBudget(t *testing.T) {
 	w := atRestWith(t, 3)
 	for name, app := range map[string]string{"another-app": "shop", "habit": "etcd"} {
 		must(w.store.create(&policyv1.PodDisruptionBudget{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+			Namespace: namespace, Name: name,
 			Spec: policyv1.PodDisruptionBudgetSpec{
 				MinAvailable: new(intstr.FromInt32(2)), Selector: &metav1.LabelSelector{MatchLabels: map[string]string{metadata.NameLabel: app}},
 			},

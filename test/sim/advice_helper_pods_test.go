@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -37,13 +36,13 @@ func TestAdvice_RestoreLacksSecret(t *testing.T) {
 		return isSeedPod(p) && !exists
 	})
 	must(w.store.create(&eventsv1.Event{ // it names no object, so this is the warning of every Pod
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "failed-mount"}, Type: corev1.EventTypeWarning,
+		Namespace: namespace, Name: "failed-mount", Type: corev1.EventTypeWarning,
 		Reason: "FailedMount", Note: `MountVolume.SetUp failed for volume "identity" : secret "backup-key" not found`,
 	}))
 	w.neverAdvisesEmptyStart()
 	w.follow(advice.Follows(t, reasons.ObjectNotFound.Action), func(string) {
 		w.shows("Secret backup-key does not exist")
-		must(w.store.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "backup-key"}}))
+		must(w.store.create(&corev1.Secret{Namespace: namespace, Name: "backup-key"}))
 	})
 }
 

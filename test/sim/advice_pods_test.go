@@ -244,7 +244,7 @@ func TestAdvice_ServiceAccountMissing(t *testing.T) {
 		return !exists
 	})
 	w.follow(advice.Follows(t, reasons.ObjectNotFound.Action), func(string) {
-		must(w.store.create(&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}}))
+		must(w.store.create(&corev1.ServiceAccount{Namespace: namespace, Name: "default"}))
 	})
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -253,7 +252,7 @@ func TestAdvice_RestoresOtherData(t *testing.T) {
 	w := restoringNew(t, 2, noConsent)
 	w.rest()
 	must(w.store.create(&v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "own"}, Spec: v1alpha1.EtcdArchiveSpec{ClusterName: clusterName},
+		Namespace: namespace, Name: "own", Spec: v1alpha1.EtcdArchiveSpec{ClusterName: clusterName},
 	}))
 	w.follow(advice.Follows(t, reasons.RestoreFromOwnArchive), func(text string) {
 		w.wait(time.Hour) // a clone has this manifest for good
@@ -311,9 +310,9 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 	})
 	t.Run("from an EtcdBackup that stored nothing", func(t *testing.T) {
 		w := atRestWith(t, 1)
-		must(w.store.create(&v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "demo"}}))
+		must(w.store.create(&v1alpha1.EtcdArchive{Namespace: namespace, Name: "demo"}))
 		must(w.store.create(&v1alpha1.EtcdBackup{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "failed"}, Spec: v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
+			Namespace: namespace, Name: "failed", Spec: v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
 		}))
 		w.edit(func(s *v1alpha1.EtcdClusterSpec) {
 			s.Restore = &v1alpha1.RestoreSpec{

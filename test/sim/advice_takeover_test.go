@@ -123,7 +123,7 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 	t.Run("the Secret is missing", func(t *testing.T) {
 		w := beginTakeover(t, func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.ClientSecret = &v1alpha1.AdoptSecret{Name: "old"} })
 		w.fixes(advice.Follows(t, reasons.CorrectSourceCredentials), func(string) {
-			must(w.store.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "old"}}))
+			must(w.store.create(&corev1.Secret{Namespace: namespace, Name: "old"}))
 		})
 	})
 	t.Run("a member was down in the trial", func(t *testing.T) {
@@ -214,8 +214,8 @@ func (w takeoverWorld) ownCAs() func(state.CertificateName, ...string) {
 		must(err)
 		deleteNamed(w.world, "Secret", string(name))
 		must(w.store.create(&corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: string(name)},
-			Data:       map[string][]byte{"ca.crt": cas[name.Side()].Cert, "tls.crt": pair.Cert, "tls.key": pair.Key},
+			Namespace: namespace, Name: string(name),
+			Data: map[string][]byte{"ca.crt": cas[name.Side()].Cert, "tls.crt": pair.Cert, "tls.key": pair.Key},
 		}))
 	}
 }
@@ -413,7 +413,7 @@ func TestTakeoverAdvice_PreviousData(t *testing.T) {
 		t.Helper()
 		w := beginTakeover(t, func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil })
 		for _, name := range []string{"data-old-0", "data-other-old-0"} {
-			must(w.store.create(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}))
+			must(w.store.create(&corev1.PersistentVolumeClaim{Namespace: namespace, Name: name}))
 		}
 		modify(w.advised, clusterName, func(c *v1alpha1.EtcdCluster) {
 			c.Annotations = map[string]string{v1alpha1.AnnotationPreviousVolumes: "data-demo, data-old"}

@@ -70,7 +70,7 @@ func (w *advised) apply(replicas int32, edits ...specEdit) {
 }
 
 func (w *advised) addClass(name string) {
-	must(w.store.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+	must(w.store.create(&storagev1.StorageClass{Name: name}))
 }
 
 // rest waits until the cluster is Ready, and writes to it.

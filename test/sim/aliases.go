@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -30,7 +29,7 @@ func (w *world) listAliases(hook bool) {
 	}
 	w.takeover.aliased = true
 	for _, name := range []string{oldService, oldHeadless} {
-		svc := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: corev1.ServiceSpec{
+		svc := &corev1.Service{Namespace: namespace, Name: name, Spec: corev1.ServiceSpec{
 			ClusterIP: "10.96.255.1", Selector: map[string]string{"app": "old"},
 			Ports: []corev1.ServicePort{{Name: "grpc", Port: 2379}, {Name: "peer", Port: 2380}},
 		}}
@@ -41,9 +40,8 @@ func (w *world) listAliases(hook bool) {
 			svc.Labels = map[string]string{chartLabel: chartWithHook}
 		}
 		must(w.store.create(svc))
-		must(w.store.create(&discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name},
-		}}))
+		must(w.store.create(&discoveryv1.EndpointSlice{
+			Namespace: namespace, Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name}}))
 	}
 	w.tickAliases()
 	w.editSpec("aliases", func(s *v1alpha1.EtcdClusterSpec) {

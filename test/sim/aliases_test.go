@@ -180,11 +180,9 @@ func (w *advised) storeRelease(revision int, hook string) {
 	must(err)
 	must(writer.Close())
 	must(w.store.create(&corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: fmt.Sprint("sh.helm.release.v1.shop.v", revision),
-			Labels: map[string]string{"owner": "helm", "name": "shop", "version": strconv.Itoa(revision)},
-		},
-		Data: map[string][]byte{"release": []byte(base64.StdEncoding.EncodeToString(packed.Bytes()))},
+		Namespace: namespace, Name: fmt.Sprint("sh.helm.release.v1.shop.v", revision),
+		Labels: map[string]string{"owner": "helm", "name": "shop", "version": strconv.Itoa(revision)},
+		Data:   map[string][]byte{"release": []byte(base64.StdEncoding.EncodeToString(packed.Bytes()))},
 	}))
 }
 
@@ -221,7 +219,7 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 				return advice.Follows(t, reasons.DetachSource)
 			},
 			func(w *advised, svc *corev1.Service) {
-				owner := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rival"}}
+				owner := &corev1.ConfigMap{Namespace: namespace, Name: "rival"}
 				must(w.store.create(owner))
 				svc.OwnerReferences = []metav1.OwnerReference{
 					*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("ConfigMap")),
@@ -261,8 +259,8 @@ func TestAliases_WithoutTakeoverServiceIsSwitchedByUser(t *testing.T) {
 	})
 	deleteNamed(w.world, "Service", oldHeadless)
 	must(w.store.create(&corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: oldHeadless},
-		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: map[string]string{"app": "old"}},
+		Namespace: namespace, Name: oldHeadless,
+		Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: map[string]string{"app": "old"}},
 	}))
 	w.follow(advice.Follows(t, reasons.RemoveOrSwitchAlias), func(text string) {
 		var patch []struct{ Value map[string]string }
@@ -277,8 +275,8 @@ func TestAliases_PodNamesWithoutTakeover(t *testing.T) {
 	w.takeover = newTakeover(1) // only for the addresses of Services
 	w.takeover.aliased, w.takeover.abandoned = true, true
 	must(w.store.create(&corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: oldHeadless},
-		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: metadata.VoterSelector(clusterName)},
+		Namespace: namespace, Name: oldHeadless,
+		Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: metadata.VoterSelector(clusterName)},
 	}))
 	w.apply(1, func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldHeadless}, PodNames: []string{"old-0." + oldHeadless}}

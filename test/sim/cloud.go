@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -126,8 +125,8 @@ func (k *kube) reportAwaitedDetaches() {
 			continue
 		}
 		must(k.world.store.create(&eventsv1.Event{
-			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: string(pod.UID)},
-			Regarding:  corev1.ObjectReference{UID: pod.UID}, Type: corev1.EventTypeWarning, Reason: "FailedAttachVolume",
+			Namespace: pod.Namespace, Name: string(pod.UID),
+			Regarding: corev1.ObjectReference{UID: pod.UID}, Type: corev1.EventTypeWarning, Reason: "FailedAttachVolume",
 			Note: "Multi-Attach error for volume: Volume is already exclusively attached to one node",
 		}))
 	}
@@ -151,7 +150,7 @@ func (k *kube) assignClasses() {
 			k.world.store.put(pvc)
 		}
 		if _, exists := get[*storagev1.StorageClass](k.world.store, "", *pvc.Spec.StorageClassName); !exists {
-			must(k.world.store.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: *pvc.Spec.StorageClassName}}))
+			must(k.world.store.create(&storagev1.StorageClass{Name: *pvc.Spec.StorageClassName}))
 		}
 	}
 }

@@ -26,12 +26,12 @@ func (w *world) editToCrash(minor string) {
 		return
 	}
 	w.beforeCrash = c.Spec.DeepCopy()
-	w.beforeCrash.Version = ptr.To(ptr.Deref(c.Spec.Version, defaultVersion))
+	w.beforeCrash.Version = new(ptr.Deref(c.Spec.Version, defaultVersion))
 	w.editSpec("an etcd that crashes: "+minor, func(s *v1alpha1.EtcdClusterSpec) {
 		if minor == "" {
-			s.Image = &v1alpha1.ImageSpec{Repository: ptr.To(crashingRepository)}
+			s.Image = &v1alpha1.ImageSpec{Repository: new(crashingRepository)}
 		} else {
-			s.Version = ptr.To(minor + crashingPatch)
+			s.Version = new(minor + crashingPatch)
 		}
 	})
 }

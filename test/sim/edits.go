@@ -59,15 +59,15 @@ func templateEdits() []edit {
 		{"cpu", cpu("200m", "")},
 		{"cpu and a limit", cpu("200m", "1")},
 		{"more cpu than most nodes have", cpu("16", "")},
-		{"a priority class", func(s *v1alpha1.EtcdClusterSpec) { template(s).Spec.PriorityClassName = ptr.To("high") }},
+		{"a priority class", func(s *v1alpha1.EtcdClusterSpec) { template(s).Spec.PriorityClassName = new("high") }},
 		{"a flag", func(s *v1alpha1.EtcdClusterSpec) {
 			if s.Etcd == nil {
 				s.Etcd = &v1alpha1.EtcdOptions{}
 			}
-			s.Etcd.SnapshotCount = ptr.To(ptr.Deref(s.Etcd.SnapshotCount, 10_000) + 1000)
+			s.Etcd.SnapshotCount = new(ptr.Deref(s.Etcd.SnapshotCount, 10_000) + 1000)
 		}},
 		{"a repository without the image", func(s *v1alpha1.EtcdClusterSpec) {
-			s.Image = &v1alpha1.ImageSpec{Repository: ptr.To(badRepository)}
+			s.Image = &v1alpha1.ImageSpec{Repository: new(badRepository)}
 		}},
 		{"no template", func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate, s.Image, s.Etcd = nil, nil, nil }},
 	}
@@ -89,11 +89,11 @@ func (w *world) editSpec(what string, do func(*v1alpha1.EtcdClusterSpec)) {
 }
 
 func (w *world) editVersion(version string) {
-	w.editSpec("version "+version, func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To(version) })
+	w.editSpec("version "+version, func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(version) })
 }
 
 func (w *world) pause(on bool) {
-	w.editSpec(fmt.Sprintf("paused %t", on), func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(on) })
+	w.editSpec(fmt.Sprintf("paused %t", on), func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(on) })
 }
 
 // editRepair changes how lost members are replaced; nil is the default.
@@ -103,7 +103,7 @@ func (w *world) editRepair(repair *v1alpha1.RepairSpec) {
 
 // restartAll asks for a plain restart of all members.
 func (w *world) restartAll() {
-	w.editSpec("restartedAt", func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = ptr.To(w.now.Format(time.RFC3339)) })
+	w.editSpec("restartedAt", func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new(w.now.Format(time.RFC3339)) })
 }
 
 // annotate sets an annotation that requests a one-time action.
@@ -128,7 +128,7 @@ func (w *world) swapReclaimPolicy() {
 		policy = v1alpha1.ReclaimRetain
 	}
 	w.editSpec("reclaimPolicy "+string(policy), func(s *v1alpha1.EtcdClusterSpec) {
-		s.Storage.ReclaimPolicy = ptr.To(policy)
+		s.Storage.ReclaimPolicy = new(policy)
 	})
 }
 
@@ -137,7 +137,7 @@ func (w *world) editStorageClass(class string) {
 	w.editSpec("storage class "+class, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Storage.StorageClassName = nil
 		if class != "" {
-			s.Storage.StorageClassName = ptr.To(class)
+			s.Storage.StorageClassName = new(class)
 		}
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/test/etcdmodel"
 )
@@ -104,7 +103,7 @@ func (w *world) faultAt(op *operator, call string) (outcome etcdmodel.Outcome, r
 // an event in a watch. It is not counted in w.writes, because the cluster would never be at rest.
 func (w *world) writeHeartbeat(op *operator) {
 	w.faultAt(op, "update ConfigMap heartbeat")
-	w.store.put(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "operator", Name: "heartbeat"}})
+	w.store.put(&corev1.ConfigMap{Namespace: "operator", Name: "heartbeat"})
 	w.crashAfter(op)
 }
 

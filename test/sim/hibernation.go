@@ -15,7 +15,7 @@ func (w *world) hibernate(asleep bool) {
 		return
 	}
 	w.log("the user hibernates the cluster: %t", asleep)
-	c.Spec.Hibernated = ptr.To(asleep)
+	c.Spec.Hibernated = new(asleep)
 	must(w.store.update(c, false))
 }
 

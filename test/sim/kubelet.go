@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -232,8 +231,8 @@ func (k *kube) notify(pod *corev1.Pod) {
 // argument returns etcd's argument that begins with the flag.
 func argument(pod *corev1.Pod, flag string) string {
 	for _, arg := range pod.Spec.Containers[0].Args {
-		if strings.HasPrefix(arg, flag) {
-			return strings.TrimPrefix(arg, flag)
+		if after, ok := strings.CutPrefix(arg, flag); ok {
+			return after
 		}
 	}
 	return ""
@@ -287,7 +286,7 @@ func (k *kube) report(pod *corev1.Pod, c *container) {
 		pod.Status.Phase, pod.Status.PodIP = corev1.PodPending, before.Status.PodIP
 	}
 	if pod.Status.StartTime == nil {
-		pod.Status.StartTime = ptr.To(metav1.NewTime(k.world.now))
+		pod.Status.StartTime = new(metav1.NewTime(k.world.now))
 	}
 	if !k.patched(pod) { // a kubelet reports the generation of a new image only when it acts on that image
 		pod.Status.ObservedGeneration = pod.Generation

@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -91,7 +90,7 @@ func allocate(size string) func(*world) {
 
 func limitMemory(w *world) {
 	must(w.store.create(&corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "memory"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: memory("8Gi")},
+		Namespace: namespace, Name: "memory",
+		Spec: corev1.ResourceQuotaSpec{Hard: memory("8Gi")},
 	}))
 }

@@ -75,7 +75,7 @@ func TestOutage_EditReachesInspections(t *testing.T) {
 func TestOutage_EditReachesTheNewVolume(t *testing.T) {
 	w := withoutQuorum(t, 1)
 	w.store.put(&storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: defaultClass}, Provisioner: "kubernetes.io/no-provisioner",
+		Name: defaultClass, Provisioner: "kubernetes.io/no-provisioner",
 	})
 	w.addClass("network")
 	w.awaitPlan()
@@ -183,12 +183,11 @@ func TestRepair_WaitsWhileAllNodesLookUnready(t *testing.T) {
 
 func TestBootstrap_IgnoresVolumeWithoutClass(t *testing.T) {
 	w := emptyWorld(t, 3)
-	w.store.put(&storagev1.StorageClass{Provisioner: "disk.example", ObjectMeta: metav1.ObjectMeta{
-		Name: defaultClass, Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
-	}})
+	w.store.put(&storagev1.StorageClass{Provisioner: "disk.example",
+		Name: defaultClass, Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}})
 	create(w.world, 3, false)
 	for range 20 {
-		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "nfs"}}
+		pv := &corev1.PersistentVolume{Name: "nfs"}
 		pv.Status.Phase = corev1.VolumeAvailable
 		must(w.store.create(pv))
 		w.operators[0].cache.sync()

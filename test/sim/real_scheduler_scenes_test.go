@@ -98,7 +98,7 @@ func (p *controlPlane) ask(t *testing.T, s scene, pod *corev1.Pod) schedulerAnsw
 		a.nominated = []string{pod.Status.NominatedNodeName}
 	}
 	for _, name := range a.preempted() {
-		victim := p.inScene(s, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		victim := p.inScene(s, &corev1.Pod{Name: name})
 		p.awaitPod(t, victim, "is preempted", func() bool { return victim.DeletionTimestamp != nil })
 	}
 	noError(t, p.client.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
@@ -154,9 +154,9 @@ func (p *controlPlane) awaitSchedulerCache(t *testing.T, s scene) {
 	const key = "example.com/scene"
 	label := map[string]string{key: strconv.Itoa(p.scenes)}
 	p.create(t, &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: "last", Labels: label},
-		Spec:       corev1.NodeSpec{Taints: []corev1.Taint{{Key: key, Effect: corev1.TaintEffectNoSchedule}}},
-		Status:     corev1.NodeStatus{Allocatable: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("110")}},
+		Name: "last", Labels: label,
+		Spec:   corev1.NodeSpec{Taints: []corev1.Taint{{Key: key, Effect: corev1.TaintEffectNoSchedule}}},
+		Status: corev1.NodeStatus{Allocatable: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("110")}},
 	})
 	first, second := p.inScene(s, applicationPod("first", "last", "", 0)), p.inScene(s, applicationPod("second", "", "", 0))
 	first.Labels = label
@@ -179,7 +179,7 @@ func (p *controlPlane) setGlobalDefault(t *testing.T, on bool) {
 		return
 	}
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"globalDefault": %t}`, on))
-	noError(t, p.client.Patch(t.Context(), &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, patch))
+	noError(t, p.client.Patch(t.Context(), &schedulingv1.PriorityClass{Name: "default"}, patch))
 	p.hasDefault = on
 	pollUntil(t, "admission follows the global default", func() bool {
 		pod := p.inScene(scene{namespace: looseBudget}, applicationPod("classless", "", "", 0))
@@ -211,7 +211,7 @@ func pollUntil(t *testing.T, what string, done func() bool) {
 func applicationPod(name, node, class string, percent int64) *corev1.Pod {
 	size := cpuOf("")
 	cpu := *resource.NewMilliQuantity(size.MilliValue()*percent/100, resource.DecimalSI)
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: corev1.PodSpec{
+	return &corev1.Pod{Namespace: namespace, Name: name, Spec: corev1.PodSpec{
 		NodeName: node, PriorityClassName: class, Containers: []corev1.Container{{
 			Name: "application", Image: "application",
 			Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: cpu}},

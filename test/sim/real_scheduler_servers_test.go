@@ -16,7 +16,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -71,7 +70,7 @@ func startControlPlane(t *testing.T) *controlPlane {
 	p := &controlPlane{client: server.Client}
 	// The scheduler lists these objects before its first decision.
 	for name, value := range map[string]int32{"negative": -5, "low": 10, "default": 100, "high": 1000} {
-		p.create(t, &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: name}, Value: value})
+		p.create(t, &schedulingv1.PriorityClass{Name: name, Value: value})
 	}
 	for name, allowed := range map[string]int32{looseBudget: 3, usualBudget: 1, exhaustedBudget: 0} {
 		p.createNamespace(t, name, allowed)
@@ -96,8 +95,8 @@ func (p *controlPlane) create(t *testing.T, obj client.Object) {
 
 func (p *controlPlane) createNamespace(t *testing.T, name string, disruptionsAllowed int32) {
 	t.Helper()
-	p.create(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
-	owner := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: clusterName, UID: "uid"}}
+	p.create(t, &corev1.Namespace{Name: name})
+	owner := &v1alpha1.EtcdCluster{Namespace: name, Name: clusterName, UID: "uid"}
 	pdb := network.PDB(owner, int(3-disruptionsAllowed))
 	p.create(t, pdb)
 	pdb.Status = policyv1.PodDisruptionBudgetStatus{ObservedGeneration: 1, DisruptionsAllowed: disruptionsAllowed}
@@ -116,13 +115,13 @@ func (p *controlPlane) createVolume(t *testing.T, namespace, name string, nodes 
 	t.Helper()
 	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
 	modes := []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
-	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: namespace + "-" + name}, Spec: corev1.PersistentVolumeSpec{
+	pv := &corev1.PersistentVolume{Name: namespace + "-" + name, Spec: corev1.PersistentVolumeSpec{
 		Capacity: size, AccessModes: modes, NodeAffinity: nodes,
 		PersistentVolumeSource: corev1.PersistentVolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/data"}},
 	}}
 	p.create(t, pv)
 	p.create(t, &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Annotations: map[string]string{"pv.kubernetes.io/bind-completed": "yes"}},
+		Namespace: namespace, Name: name, Annotations: map[string]string{"pv.kubernetes.io/bind-completed": "yes"},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			VolumeName: pv.Name, AccessModes: modes, Resources: corev1.VolumeResourceRequirements{Requests: size},
 		},

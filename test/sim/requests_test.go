@@ -5,7 +5,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -20,7 +19,7 @@ func requestActions(w *world) []action {
 		}},
 		{"the user edits the repair", 3, always, func(r *draws) {
 			w.editRepair(&v1alpha1.RepairSpec{
-				Mode:  ptr.To(pick(r, "mode", []v1alpha1.RepairMode{v1alpha1.RepairAutomatic, v1alpha1.RepairManual})),
+				Mode:  new(pick(r, "mode", []v1alpha1.RepairMode{v1alpha1.RepairAutomatic, v1alpha1.RepairManual})),
 				After: &metav1.Duration{Duration: time.Duration(number(r, "minutes", 0, 10)) * time.Minute},
 			})
 		}},

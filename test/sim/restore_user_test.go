@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -34,7 +33,7 @@ func (w *world) askRestore(revision int64, how consent) {
 		w.endForceDeleted()
 		spec.Replaces = w.cluster().Status.ClusterID
 	case wrongConsent:
-		spec.Replaces = ptr.To("123456789abcdef")
+		spec.Replaces = new("123456789abcdef")
 	case noConsent:
 	}
 	switch last := w.restores.last; {

@@ -8,16 +8,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // drawPool sets up few nodes, so that required separation often lacks one.
 func drawPool(r *draws, w *world) {
-	must(w.store.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{
-		Name: defaultClass, Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
-	}}))
+	must(w.store.create(&storagev1.StorageClass{
+		Name: defaultClass, Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}}))
 	w.kube.install(hardware{
 		zones:      pick(r, "zones", []string{"abc", "abc", "abca", "abcA", "aaa", "aab", "aa", "a"}),
 		zonalDisks: pick(r, "disks", []string{"zonal", "zonal", "local"}) == "zonal",

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -17,12 +16,12 @@ import (
 )
 
 func create(w *world, replicas int32, ephemeral bool, more ...func(*v1alpha1.EtcdClusterSpec)) {
-	obj := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: clusterName}}
-	obj.Spec.Replicas = ptr.To(replicas)
+	obj := &v1alpha1.EtcdCluster{Namespace: namespace, Name: clusterName}
+	obj.Spec.Replicas = new(replicas)
 	obj.Spec.MinReadySeconds = new(int32(0)) // an action edits it
 	obj.Spec.TLS = w.tls.DeepCopy()
 	if w.firstVersion != "" {
-		obj.Spec.Version = ptr.To(w.firstVersion)
+		obj.Spec.Version = new(w.firstVersion)
 	}
 	if ephemeral {
 		obj.Spec.Storage.Ephemeral = &v1alpha1.EphemeralStorage{}
@@ -41,7 +40,7 @@ func scale(w *world, replicas int32) {
 		return
 	}
 	w.log("the user scales to %d", replicas)
-	c.Spec.Replicas = ptr.To(replicas)
+	c.Spec.Replicas = new(replicas)
 	must(w.store.update(c, false))
 }
 

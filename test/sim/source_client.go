@@ -104,7 +104,7 @@ func (c *sourceClient) Watch(_ context.Context, _ string, a etcdsource.Access, i
 	})
 	for _, url := range a.URLs {
 		if key := (watchKey{url, id}); c.watches[key] == nil {
-			c.watches[key] = &heldWatch{Presence: etcdsource.Presence{URL: url}, shown: map[*source]int64{}}
+			c.watches[key] = &heldWatch{URL: url, shown: map[*source]int64{}}
 		}
 	}
 	c.poll()

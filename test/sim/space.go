@@ -178,7 +178,7 @@ func (w *world) editQuota(bytes int64) {
 // editMaintenance has the user permit or forbid compactions.
 func (w *world) editMaintenance(compact bool, keep int64) {
 	w.editSpec(fmt.Sprintf("compactOnNoSpace %t, keepRevisions %d", compact, keep), func(s *v1alpha1.EtcdClusterSpec) {
-		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(compact), KeepRevisions: ptr.To(keep)}
+		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: new(compact), KeepRevisions: new(keep)}
 	})
 }
 

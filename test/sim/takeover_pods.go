@@ -289,11 +289,9 @@ func (p *program) Copy(context.Context) (takeover.Copy, error) {
 	s := p.connection.source
 	p.world.takeover.copies++
 	p.after, p.copied = nil, &sourceCopy{
-		Copy: takeover.Copy{
-			Revision: s.revision(), AuthRevision: s.users, Alarms: slices.Clone(s.alarms), Size: 1 << 20,
-			ShortestLease: leaseTTL,
-		},
-		source: s, values: slices.Clone(s.values), number: p.world.takeover.copies, disarms: len(s.disarmed),
+		Revision: s.revision(), AuthRevision: s.users, Alarms: slices.Clone(s.alarms), Size: 1 << 20,
+		ShortestLease: leaseTTL,
+		source:        s, values: slices.Clone(s.values), number: p.world.takeover.copies, disarms: len(s.disarmed),
 		fence: fenceOf(p.pod),
 	}
 	return p.copied.Copy, p.pause()

@@ -224,7 +224,7 @@ func (w *world) applyUser(ns string, request []v1alpha1.Permission) {
 	w.log("the EtcdUser in %s asks for %v", ns, request)
 	u, exists := get[*v1alpha1.EtcdUser](w.store, ns, "app")
 	if !exists {
-		u = &v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "app"}}
+		u = &v1alpha1.EtcdUser{Namespace: ns, Name: "app"}
 		u.Spec.ClusterName, u.Spec.ClusterNamespace = clusterName, new(namespace)
 	}
 	if u.Spec.Permissions, u.Spec.AllRights = request, nil; request == nil {

@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
@@ -82,7 +81,7 @@ func (w *world) askForRotation() {
 	}
 	w.rotations++
 	w.log("the user asks for rotation %d", w.rotations)
-	c.Spec.TLS.CARotation = ptr.To(strconv.Itoa(w.rotations))
+	c.Spec.TLS.CARotation = new(strconv.Itoa(w.rotations))
 	must(w.store.update(c, false))
 }
 

@@ -75,7 +75,7 @@ type timeoutError struct{ error }
 
 func (e timeoutError) Unwrap() error { return e.error }
 
-// onlyTimeouts differs from errors.As in that it requires a timeout in every branch of a joined error.
+// onlyTimeouts differs from errors.AsType in that it requires a timeout in every branch of a joined error.
 func onlyTimeouts(err error) bool {
 	switch err := err.(type) { //nolint:errorlint // this walks the tree of errors itself
 	case timeoutError:

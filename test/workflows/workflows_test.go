@@ -65,7 +65,7 @@ func called(t *testing.T) map[string]string {
 	found := map[string]string{}
 	for _, file := range append(files, ".ci/run") {
 		for _, call := range makeCall.FindAllStringSubmatch(comment.ReplaceAllString(read(t, file), ""), -1) {
-			for _, arg := range strings.Fields(call[1]) {
+			for arg := range strings.FieldsSeq(call[1]) {
 				if word.MatchString(arg) {
 					found[arg] = file
 				}

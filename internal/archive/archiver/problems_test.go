@@ -63,7 +63,7 @@ func TestOutbox_HeadWaitsForTheLog(t *testing.T) {
 
 func TestState_BlockedOnceTheWatchStaysDown(t *testing.T) {
 	t.Parallel()
-	a := &Archiver{Options: Options{Log: slog.New(slog.DiscardHandler)}}
+	a := &Archiver{Log: slog.New(slog.DiscardHandler)}
 	if a.noteResult(watching, archive.ErrNoEtcd); a.State().Blocked {
 		t.Error("a brief interruption blocks the archiver")
 	}

@@ -21,7 +21,7 @@ func TestWithoutPending(t *testing.T) {
 		"part of the end is lost": {7, []report.Hole{old, {First: 6, Last: 7}}, 2},
 		"the end is lost":         {9, both, 2},
 	} {
-		listed := report.Report{State: report.State{Revision: 9}, Lost: both, Holes: both}
+		listed := report.Report{Revision: 9, Lost: both, Holes: both}
 		r := withoutPending(listed, report.State{Revision: tt.stored})
 		if !slices.Equal(r.Lost, tt.lost) || len(r.Holes) != tt.gaps {
 			t.Errorf("%s: lost %+v, gaps %+v", name, r.Lost, r.Holes)

@@ -17,7 +17,7 @@ import (
 
 func TestHandleWatchError_ReportsRefusalAtTheHighestLimit(t *testing.T) {
 	t.Parallel()
-	a := &Archiver{Options: Options{Log: slog.New(slog.DiscardHandler)}}
+	a := &Archiver{Log: slog.New(slog.DiscardHandler)}
 	for limit := int64(maxResponse); limit <= 2<<30; limit *= 2 {
 		a.handleWatchError(errTooLarge)
 		if problem := a.State().Problem; (problem != "") != (limit == 2<<30) || a.gap == "" {
@@ -43,7 +43,7 @@ func TestFillHole_GivesUpOnTooLargeResponse(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = client.Close() }()
-	a := &Archiver{Options: Options{Client: client}}
+	a := &Archiver{Client: client}
 	if err := a.fillHole(t.Context(), archive.Lineage{}, report.Hole{First: 2, Last: 3}); !errors.Is(err, errGap) {
 		t.Errorf("the error is %v, want %v", err, errGap)
 	}

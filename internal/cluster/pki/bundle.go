@@ -145,8 +145,8 @@ type refusal struct {
 
 func (r refusal) Error() string {
 	// The error from crypto/x509 includes the current time, which would change the status on every reconcile.
-	invalid := x509.CertificateInvalidError{}
-	if !errors.As(r.err, &invalid) || invalid.Reason != x509.Expired {
+	invalid, is := errors.AsType[x509.CertificateInvalidError](r.err)
+	if !is || invalid.Reason != x509.Expired {
 		return cut(r.err.Error(), maxError)
 	}
 	if r.at.Before(invalid.Cert.NotBefore) {

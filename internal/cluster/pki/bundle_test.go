@@ -262,15 +262,15 @@ func TestVerify_ErrorsAreX509AndBrief(t *testing.T) {
 	twin := foreignCA(t, long.cert.Subject.CommonName, nil)
 	p := must(pki.Issue(long.pair(t), peer(), now))(t)
 	err := pki.NewBundle(twin.cert).Verify(p.Cert, x509.ExtKeyUsageServerAuth, now)
-	if unknown := (x509.UnknownAuthorityError{}); !errors.As(err, &unknown) {
+	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); !unknown {
 		t.Errorf("got %v, want an x509.UnknownAuthorityError", err)
 	}
 	if err != nil && len(err.Error()) > 600 {
 		t.Errorf("the error has %d bytes: %v", len(err.Error()), err)
 	}
 	err = pki.NewBundle(long.cert).Verify(p.Cert, x509.ExtKeyUsageServerAuth, now.Add(-3*hour))
-	invalid := x509.CertificateInvalidError{}
-	if !errors.As(err, &invalid) {
+	invalid, is := errors.AsType[x509.CertificateInvalidError](err)
+	if !is {
 		t.Fatalf("got %v, want an x509.CertificateInvalidError", err)
 	}
 	if diff := cmp.Diff(x509.Expired, invalid.Reason); diff != "" {

@@ -47,9 +47,8 @@ func TestOfPod_FatalErrors(t *testing.T) {
 		pod.Spec = corev1.PodSpec{
 			SecurityContext: &corev1.PodSecurityContext{RunAsUser: new(int64(65532))},
 			Containers:      []corev1.Container{{Name: etcdContainer, VolumeMounts: []corev1.VolumeMount{{Name: "data", MountPath: "/var/lib/etcd"}}}},
-			Volumes: []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{
-				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{},
-			}}},
+			Volumes: []corev1.Volume{{Name: "data",
+				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}},
 		}
 		s := &pod.Status.ContainerStatuses[0]
 		s.State, s.LastTerminationState.Terminated = state, &corev1.ContainerStateTerminated{ExitCode: 1, Message: message}

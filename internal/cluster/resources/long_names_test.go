@@ -9,7 +9,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -85,7 +84,7 @@ func ofLongCluster(t *testing.T, c *state.Cluster) []client.Object {
 		certs.TrustNameOfHashes(c.Object.Name, "peer", "client", "name"), certs.CAName(c.Object.Name, state.ClientSide),
 		certs.CertificateSecretName(c.Object.Name, state.OperatorCertificate), certs.ClientSecretName(c.Object.Name),
 	} {
-		objects = append(objects, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		objects = append(objects, &corev1.Secret{Name: name})
 	}
 	return objects
 }

@@ -3,8 +3,6 @@ package state_test
 import (
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -58,7 +56,7 @@ func TestDefaults(t *testing.T) {
 	if c.Version() != statetest.Version {
 		t.Errorf("the version %s follows the operator's default", c.Version())
 	}
-	c = statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.7.3") }).Build()
+	c = statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.7.3") }).Build()
 	if c.Version() != "3.7.3" {
 		t.Errorf("the version %s is not the spec's", c.Version())
 	}

@@ -17,7 +17,8 @@ func Refuse(err error) error { return refusedError{err} }
 
 // Refused reports whether Refuse marked the error, or the data is damaged.
 func Refused(err error) bool {
-	return errors.As(err, &refusedError{}) || errors.Is(err, datadir.ErrDamaged)
+	_, marked := errors.AsType[refusedError](err)
+	return marked || errors.Is(err, datadir.ErrDamaged)
 }
 
 // Fail reports the error as the Pod's result, and returns the exit code for it.

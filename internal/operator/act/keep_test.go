@@ -10,7 +10,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -78,7 +77,7 @@ func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			kept := managed(t)
-			kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
+			kept.Cluster.Spec.Storage.ReclaimPolicy = new(v1alpha1.ReclaimDelete)
 			latch := records.Latch(kept.Cluster, records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
 			latch.OwnerReferences = nil
 			w := newWorld(t, kept, orphaned).create(budget.DeepCopy(), latch)
@@ -89,7 +88,7 @@ func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 
 func TestFormLatch_SetsNoOwner(t *testing.T) {
 	kept := managed(t)
-	kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
+	kept.Cluster.Spec.Storage.ReclaimPolicy = new(v1alpha1.ReclaimDelete)
 	latch := records.Latch(kept.Cluster, records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
 	latch.OwnerReferences = nil
 	w := newWorld(t, kept).create(latch)
@@ -126,7 +125,7 @@ func TestApplyOwners_ClusterDeletedMeanwhile(t *testing.T) {
 	for _, write := range []int{1, 2} {
 		t.Run(fmt.Sprintf("just before write %d", write), func(t *testing.T) {
 			kept := managed(t)
-			kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
+			kept.Cluster.Spec.Storage.ReclaimPolicy = new(v1alpha1.ReclaimDelete)
 			l := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
 			pvc, latch := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, l)[0]), records.Latch(kept.Cluster, l)
 			pvc.OwnerReferences, latch.OwnerReferences = nil, nil
@@ -196,9 +195,9 @@ func TestApplyServices_TerminatingServiceHidesNoConflict(t *testing.T) {
 	if err := w.api.Delete(t.Context(), going); err != nil {
 		t.Fatal(err)
 	}
-	err, waits := w.do(w.observe(), steps.ApplyServices{Clients: true}), (*RefusedError)(nil)
+	err := w.do(w.observe(), steps.ApplyServices{Clients: true})
 	conflict.check(t, err)
-	if errors.As(err, &waits) {
+	if waits, is := errors.AsType[*RefusedError](err); is {
 		t.Errorf("only this is reported: %v", waits)
 	}
 }

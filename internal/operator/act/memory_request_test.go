@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -54,8 +53,8 @@ func TestRequestMemory_OnlyIntoSpareMemory(t *testing.T) {
 			c := s.observe()
 			s.operator.Observer.Nodes, s.own = true, s.pod()
 			s.own.Spec.NodeName = "node-0"
-			s.node = &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-0"}, Status: corev1.NodeStatus{Allocatable: memoryList("2000Mi")}}
-			s.other = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "bank", Name: "other-0"}, Spec: corev1.PodSpec{
+			s.node = &corev1.Node{Name: "node-0", Status: corev1.NodeStatus{Allocatable: memoryList("2000Mi")}}
+			s.other = &corev1.Pod{Namespace: "bank", Name: "other-0", Spec: corev1.PodSpec{
 				NodeName:   "node-0",
 				Containers: []corev1.Container{{Name: member.EtcdContainer, Resources: corev1.ResourceRequirements{Requests: memoryList("1Gi")}}},
 			}}

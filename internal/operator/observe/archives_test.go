@@ -20,8 +20,8 @@ func TestReadArchives_OwnArchives(t *testing.T) {
 	}
 	archive := func(name, cluster string) *v1alpha1.EtcdArchive {
 		return &v1alpha1.EtcdArchive{
-			ObjectMeta: metav1.ObjectMeta{Namespace: c.Object.Namespace, Name: name},
-			Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: cluster},
+			Namespace: c.Object.Namespace, Name: name,
+			Spec: v1alpha1.EtcdArchiveSpec{ClusterName: cluster},
 		}
 	}
 	deleted := archive("deleted", c.Object.Name)

@@ -18,14 +18,14 @@ import (
 
 // fullNodeReader has a node that the Pod "member" fills. It lists an empty page of waiting Pods, and then the second one.
 func fullNodeReader(second []corev1.Pod, secondErr error) client.Reader {
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node"}, Status: corev1.NodeStatus{
+	node := &corev1.Node{Name: "node", Status: corev1.NodeStatus{
 		Allocatable: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("1")},
 	}}
 	list := func(_ context.Context, _ client.WithWatch, into client.ObjectList, opts ...client.ListOption) error {
 		pods, asked := into.(*corev1.PodList), new(client.ListOptions).ApplyOptions(opts)
 		switch on, _ := asked.FieldSelector.RequiresExactMatch("spec.nodeName"); {
 		case on == node.Name:
-			pods.Items = []corev1.Pod{{ObjectMeta: metav1.ObjectMeta{UID: "member"}}}
+			pods.Items = []corev1.Pod{{UID: "member"}}
 		case asked.Continue == "":
 			pods.Continue = "second"
 		default:
@@ -39,7 +39,7 @@ func fullNodeReader(second []corev1.Pod, secondErr error) client.Reader {
 
 func TestWaitingPodTakesRoom(t *testing.T) {
 	c := statetest.Formed(3).Build()
-	own := corev1.Pod{ObjectMeta: metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{{UID: c.Object.UID, Controller: new(true)}}}}
+	own := corev1.Pod{OwnerReferences: []metav1.OwnerReference{{UID: c.Object.UID, Controller: new(true)}}}
 	for name, row := range map[string]struct {
 		waiting []corev1.Pod
 		err     error

@@ -3,8 +3,6 @@ package plan_test
 import (
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -46,7 +44,7 @@ func TestAgreement_Alarms(t *testing.T) {
 		},
 		"an unknown alarm stops a restart that the spec asks for": {
 			cluster: statetest.Formed(3).PDB(3).With(alarm("NEW")).Spec(func(s *v1alpha1.EtcdClusterSpec) {
-				s.RestartedAt = ptr.To("now")
+				s.RestartedAt = new("now")
 			}),
 			blocked: []string{"Alarm blocking membership+cleanup: demo-1", "RollingOut of demo-2"},
 		},

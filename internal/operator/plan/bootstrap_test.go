@@ -3,8 +3,6 @@ package plan_test
 import (
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -25,7 +23,7 @@ func latchOf(b *statetest.Builder, size int, formed bool) steps.Step {
 }
 
 func TestBootstrap_Latch(t *testing.T) {
-	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.5.35") }
+	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.5.35") }
 	scenarios{
 		"a new cluster gets its latch before anything else": {
 			cluster: statetest.Fresh(), step: steps.CreateLatch{Size: 3, Version: statetest.Version},
@@ -122,7 +120,7 @@ func TestBootstrap(t *testing.T) {
 			blocked: []string{"Bootstrapping: demo-2"},
 		},
 		"records the version when the spec changes it": {
-			cluster: started().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.14") }).Run(0, 1, 2),
+			cluster: started().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.6.14") }).Run(0, 1, 2),
 			ensures: []steps.Step{steps.RecordVersion{Version: "3.6.14"}}, blocked: []string{"Bootstrapping"},
 		},
 		"a member whose Pod is gone is started again with the list, because it never ran": {

@@ -3,8 +3,6 @@ package plan_test
 import (
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -14,7 +12,7 @@ import (
 // Members of 3.6 are launched, and another version is wanted by now.
 func TestBootstrap_VersionEditsDuringABootstrap(t *testing.T) {
 	wanting := func(version string) func(*v1alpha1.EtcdClusterSpec) {
-		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To(version) }
+		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(version) }
 	}
 	launched := func(version string) *statetest.Builder {
 		return statetest.Bootstrap(3).Launch(0, 1, 2).Spec(wanting(version))

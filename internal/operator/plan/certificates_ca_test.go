@@ -5,7 +5,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
@@ -127,7 +126,7 @@ func TestCertificates_CARotation_Begin(t *testing.T) {
 	begin := func(side state.Side, why string) []steps.Step {
 		return []steps.Step{set(side, steps.BeginRotation, why)}
 	}
-	wants := func(s *v1alpha1.TLSSpec) { s.CARotation = ptr.To("2026") }
+	wants := func(s *v1alpha1.TLSSpec) { s.CARotation = new("2026") }
 	const key, asked, source = "its private key is missing", "spec.tls.caRotation asks for it",
 		"the certificate source has a new CA"
 	const over = "two thirds of its lifetime have passed"

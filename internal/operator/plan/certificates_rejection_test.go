@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -52,7 +50,7 @@ func TestCertificates_CARotation_MembersThatRejectOthers(t *testing.T) {
 	}
 	relocating := func() *statetest.Builder {
 		return outdated(statetest.Formed(3).Learner(3).Launch(3).TLS()).Load(3).PDB(3).Unreachable(1).
-			Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
+			Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new("fast") }).
 			With(func(c *state.Cluster) {
 				for _, m := range c.Members {
 					m.Volume.StorageClass = map[bool]string{true: "slow", false: "fast"}[m.Slot == 1]
@@ -82,7 +80,7 @@ func TestCertificates_CARotation_MembersThatRejectOthers(t *testing.T) {
 			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA of demo-1"},
 		},
 		"a member to be relocated restarts first if it would reject its successor": {
-			cluster: outcast(formed(1).Replicas(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
+			cluster: outcast(formed(1).Replicas(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new("fast") }).
 				Member(0, func(m *state.Member) { m.Volume.StorageClass = "slow" }),
 			step:    restarted(0),
 			blocked: []string{"RotatingCA of demo-0"},
@@ -102,7 +100,7 @@ func TestCertificates_CARotation_MembersThatRejectOthers(t *testing.T) {
 		},
 		"an unreachable member restarts even if it is to be relocated: it must be healthy for that": {
 			cluster: ready().Unreachable(1).Member(1, func(m *state.Member) { m.Volume.StorageClass = "slow" }).
-				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
+				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new("fast") }).
 				Member(0, func(m *state.Member) { m.Volume.StorageClass = "fast" }).
 				Member(2, func(m *state.Member) { m.Volume.StorageClass = "fast" }),
 			step: restarted(1), blocked: []string{"StartingMember: demo-1", "RotatingCA of demo-1: demo-0, demo-2"},

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -16,7 +15,7 @@ func deleting(c *state.Cluster) { c.Object.DeletionTimestamp = &metav1.Time{Time
 
 func namespaceDeleting(c *state.Cluster) { c.NamespaceDeleting = true }
 
-func pausing(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
+func pausing(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
 
 // everyEnsure has the kinds of ensures that a cluster which is left alone must not get.
 var everyEnsure = []steps.Step{
@@ -89,7 +88,7 @@ func TestGuards_OwnershipConflict(t *testing.T) {
 }
 
 func TestGuards_InvalidSpec(t *testing.T) {
-	unknown := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.4.1") }
+	unknown := func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.4.1") }
 	refusedFlag := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "max-txn-ops", Value: "many"}}}
 	}
@@ -134,7 +133,7 @@ func TestGuards_InvalidSpec(t *testing.T) {
 		"an invalid field that does not affect members blocks nothing": {
 			cluster: statetest.Formed(3).PDB(3).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Maintenance = &v1alpha1.MaintenanceSpec{Window: &v1alpha1.MaintenanceWindow{Schedule: "61 3 * * *"}}
-				s.RestartedAt = ptr.To("now")
+				s.RestartedAt = new("now")
 			}),
 			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{

@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -14,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func hibernated(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }
+func hibernated(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) }
 
 func stop(slot int) steps.Step {
 	return steps.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "the cluster is hibernated"}
@@ -70,7 +68,7 @@ func TestHibernation_StopsMembers(t *testing.T) {
 			pending: []string{"VolumeGrowing"}, ensures: []steps.Step{budget(0)},
 		},
 		"a paused cluster is left alone": {
-			cluster: formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }),
+			cluster: formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }),
 			blocked: []string{"Paused"},
 		},
 	}.run(t)
@@ -147,7 +145,7 @@ func TestHibernation_Waits(t *testing.T) {
 			blocked: []string{"Hibernating with action: demo-1 | PersistentVolume"}, ensures: []steps.Step{budget(2)},
 		},
 		"for a spec that is refused": {
-			cluster: formed().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.4.1") }),
+			cluster: formed().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.4.1") }),
 			blocked: []string{"InvalidSpec with action: spec.version"}, ensures: []steps.Step{budget(2)},
 		},
 	}.run(t)

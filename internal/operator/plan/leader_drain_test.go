@@ -3,8 +3,6 @@ package plan_test
 import (
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -70,7 +68,7 @@ func TestLeader_Drain_TransfersLeadership(t *testing.T) {
 			blocked: []string{"MemberUnhealthy", "StartingMember: demo-1"},
 		},
 		"not in a paused cluster": {
-			cluster: three(0).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }), blocked: []string{"Paused"},
+			cluster: three(0).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }), blocked: []string{"Paused"},
 		},
 	}.run(t)
 	for name, row := range map[string]struct {

@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -14,7 +12,7 @@ import (
 )
 
 func reclaim(p v1alpha1.ReclaimPolicy) func(*v1alpha1.EtcdClusterSpec) {
-	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.ReclaimPolicy = ptr.To(p) }
+	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.ReclaimPolicy = new(p) }
 }
 
 func TestObjects_Services(t *testing.T) {
@@ -147,7 +145,7 @@ func TestObjects_Seal(t *testing.T) {
 
 func TestObjects_VersionOfPods(t *testing.T) {
 	to := func(v string) func(*v1alpha1.EtcdClusterSpec) {
-		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To(v) }
+		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(v) }
 	}
 	scenarios{
 		"a Pod that is created again gets another patch of its minor": {

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
@@ -250,7 +249,7 @@ func (d *dice) world(b *statetest.Builder) {
 			c.Object.DeletionTimestamp = &metav1.Time{Time: statetest.Now}
 		}
 		if d.one(40) {
-			c.Object.Spec.Paused = ptr.To(true)
+			c.Object.Spec.Paused = new(true)
 		}
 		if d.one(20) {
 			c.Etcd.Alarms = []state.Alarm{{Type: []string{"NOSPACE", "CORRUPT", "NEW"}[d.n(3)], Member: "demo-0"}}

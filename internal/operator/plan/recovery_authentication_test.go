@@ -52,7 +52,7 @@ func TestRecovery_RefusedForMissingAccessSpec_AdvisesToAddIt(t *testing.T) {
 	r := c.Reseeds[0]
 	r.Volume.Started, c.Inspections = false, nil
 	r.SeedPod = &state.SeedPod{
-		HelperPod: state.HelperPod{Pod: "restore", Spec: jobs.HelperSpec(jobs.SeedPod(c, *r))}, Failure: "refused", Refused: true,
+		Pod: "restore", Spec: jobs.HelperSpec(jobs.SeedPod(c, *r)), Failure: "refused", Refused: true,
 	}
 	if got := actionRequired(c, 0).Message; !strings.Contains(got, `"authentication":"Enabled"`) {
 		t.Errorf("ActionRequired says %q, and the step is %v", got, plan.Next(c).Step)

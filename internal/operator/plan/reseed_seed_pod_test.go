@@ -22,7 +22,7 @@ func TestReseed_SeedPod_VolumeSize(t *testing.T) {
 	small := func(r *state.Reseed) {
 		r.Volume.Started, r.Volume.Request, r.Volume.Capacity = false, 8*gib, 8*gib
 		r.Volume.PersistentVolume = "pv-new"
-		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SeedPod(grown().Build(), *r))}}
+		r.SeedPod = &state.SeedPod{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SeedPod(grown().Build(), *r))}
 	}
 	scenarios{
 		"the new volume is as large as the survivor's has grown": {
@@ -56,7 +56,7 @@ func TestReseed_SeedPod_VolumeNeverProvisioned(t *testing.T) {
 	loss := lossOf(t, b)
 	b.Recover(loss).NoPod(0).Seeded().With(func(c *state.Cluster) { c.Inspections = nil }).Reseed(func(r *state.Reseed) {
 		r.Volume.Started, r.Volume.ActualStorageClass = false, "gone"
-		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SeedPod(lostQuorum().Build(), *r))}}
+		r.SeedPod = &state.SeedPod{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SeedPod(lostQuorum().Build(), *r))}
 	})
 	name := b.Build().Reseeds[0].Volume.Name
 	scenarios{"with the storage class that it waits for": {
@@ -71,7 +71,7 @@ func TestReseed_SeedPod_VolumeNeverProvisioned(t *testing.T) {
 
 func TestReseed_SeedPod_AbandonedPodIsDeleted(t *testing.T) {
 	given := func(c *state.Cluster) {
-		c.OrphanedSeedPods = []state.SeedPod{{HelperPod: state.HelperPod{Pod: "p", UID: "u"}}}
+		c.OrphanedSeedPods = []state.SeedPod{{Pod: "p", UID: "u"}}
 	}
 	gone := steps.DeleteHelper{Name: "p", UID: "u"}
 	loss := lossOf(t, lostQuorum())
@@ -100,7 +100,7 @@ func TestReseed_HelperPod_RecreatedAfterFailure(t *testing.T) {
 		return b.Seeded().Reseed(func(r *state.Reseed) {
 			r.Volume.Started = false
 			r.SeedPod = &state.SeedPod{
-				HelperPod: state.HelperPod{Pod: "p", UID: "u", Finished: true, Waiting: "Evicted", Created: statetest.Now.Add(-ago), Spec: jobs.HelperSpec(jobs.SeedPod(b.Build(), *r))},
+				Pod: "p", UID: "u", Finished: true, Waiting: "Evicted", Created: statetest.Now.Add(-ago), Spec: jobs.HelperSpec(jobs.SeedPod(b.Build(), *r)),
 			}
 		})
 	}

@@ -27,7 +27,7 @@ func TestReseed_Steps(t *testing.T) {
 	spec := jobs.HelperSpec(jobs.SeedPod(begun().Build(), *begun().Build().Reseeds[0]))
 	salvage := func(report *podresult.SeedReport) func(*state.Reseed) {
 		return func(r *state.Reseed) {
-			r.Volume.Started, r.SeedPod = false, &state.SeedPod{HelperPod: state.HelperPod{Pod: pod, UID: "uid-salvage", Spec: spec, Waiting: "it pulls"}, Report: report}
+			r.Volume.Started, r.SeedPod = false, &state.SeedPod{Pod: pod, UID: "uid-salvage", Spec: spec, Waiting: "it pulls", Report: report}
 		}
 	}
 	done := &podresult.SeedReport{QuorumLossID: loss.ID, Digest: podresult.DataDigest{Keys: 5}}
@@ -153,7 +153,7 @@ func TestReseed_Finish(t *testing.T) {
 	}
 	reading := func(volume types.UID) func(*state.Cluster) {
 		return func(c *state.Cluster) {
-			c.Inspections = []state.Inspection{{HelperPod: state.HelperPod{Pod: "p", UID: "u"}, VolumeUID: volume}}
+			c.Inspections = []state.Inspection{{Pod: "p", UID: "u", VolumeUID: volume}}
 		}
 	}
 	finish := steps.FinishRecovery{Record: records.ReseedRecordName(statetest.Name, loss.ID)}
@@ -164,7 +164,7 @@ func TestReseed_Finish(t *testing.T) {
 			absent:  []steps.Step{steps.FinishRecovery{}},
 		},
 		"by deleting the Pod that salvaged": {
-			cluster: recovered(func(r *state.Reseed) { r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", UID: "u"}} }),
+			cluster: recovered(func(r *state.Reseed) { r.SeedPod = &state.SeedPod{Pod: "p", UID: "u"} }),
 			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, absent: []steps.Step{steps.FinishRecovery{}},
 		},
 		"by deleting what was started for the lost cluster all the same": {

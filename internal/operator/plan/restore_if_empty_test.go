@@ -86,8 +86,8 @@ func TestRestore_RefusalRequiresAction(t *testing.T) {
 	r := c.Reseeds[0]
 	r.Volume.Started = false
 	r.SeedPod = &state.SeedPod{
-		HelperPod: state.HelperPod{Pod: "restore", Spec: jobs.HelperSpec(jobs.SeedPod(c, *r))},
-		Failure:   refusal, Refused: true,
+		Pod: "restore", Spec: jobs.HelperSpec(jobs.SeedPod(c, *r)),
+		Failure: refusal, Refused: true,
 	}
 	got := actionRequired(c, 0)
 	if got.Status != metav1.ConditionTrue || got.Reason != v1alpha1.ReasonRestoreRefused ||

@@ -33,7 +33,7 @@ func restoreFailing(b *statetest.Builder) *statetest.Builder {
 	b = restoreBegun(b).Seeded()
 	return b.Reseed(func(r *state.Reseed) {
 		r.Volume.Started = false
-		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", Spec: jobs.HelperSpec(jobs.SeedPod(b.Build(), *r))}, Failure: storeDown}
+		r.SeedPod = &state.SeedPod{Pod: "p", Spec: jobs.HelperSpec(jobs.SeedPod(b.Build(), *r)), Failure: storeDown}
 	})
 }
 

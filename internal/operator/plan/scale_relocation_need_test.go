@@ -3,8 +3,6 @@ package plan_test
 import (
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -13,7 +11,7 @@ import (
 )
 
 func class(name string) func(*v1alpha1.EtcdClusterSpec) {
-	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To(name) }
+	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new(name) }
 }
 
 // of makes the volume one that was asked for with a class and got an actual one.

@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -36,7 +35,7 @@ func TestSpace_Log_CanFillVolume(t *testing.T) {
 		},
 		"a large snapshotCount in the spec is reported": {
 			cluster: three().Spec(func(s *v1alpha1.EtcdClusterSpec) {
-				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: ptr.To[int64](10000)}
+				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(10000))}
 			}).Volumes("8Gi"),
 			pending: []string{"AsSpecified: 8Gi | etcd.snapshotCount"},
 		},
@@ -55,7 +54,7 @@ func TestSpace_Log_NoAdviceOnceLargerVolumesAreRequested(t *testing.T) {
 
 // inMemory is a change that was always accepted.
 func inMemory(s *v1alpha1.EtcdClusterSpec) {
-	s.Storage.Ephemeral = &v1alpha1.EphemeralStorage{Medium: ptr.To(v1alpha1.EphemeralMemory)}
+	s.Storage.Ephemeral = &v1alpha1.EphemeralStorage{Medium: new(v1alpha1.EphemeralMemory)}
 	s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
 		Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("256Mi")},
 	}}}
@@ -63,7 +62,7 @@ func inMemory(s *v1alpha1.EtcdClusterSpec) {
 
 // A version edit reaches members on volumes by a new Pod, which brings the flags; a Pod that holds the data stays.
 func TestSpace_Log_BoundedByNextVersionEdit(t *testing.T) {
-	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.17") }
+	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.6.17") }
 	onVolumes := statetest.Formed(3).Volumes("8Gi").PDB(3).FormerLog(0, 1, 2).Spec(edit)
 	restart, ok := plan.Next(onVolumes.Build()).Step.(steps.DeletePod)
 	if !ok || restart.Name != memberAt(2) {

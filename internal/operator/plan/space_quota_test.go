@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -58,7 +57,7 @@ func TestSpace_Quota_Edit(t *testing.T) {
 		},
 		"is on hold if the spec disables defragmentation": {
 			cluster: three().Database("1Gi", "700Mi", 1).Spec(quotaOf("1Gi")).
-				Spec(defragmentations(v1alpha1.Defragmentation{Mode: ptr.To(v1alpha1.DefragmentationDisabled)})),
+				Spec(defragmentations(v1alpha1.Defragmentation{Mode: new(v1alpha1.DefragmentationDisabled)})),
 			blocked: []string{"RollingOut: 1Gi | demo-1 | maintenance.defragmentation"},
 		},
 		"is on hold if the leader cannot transfer leadership to defragment": {

@@ -65,7 +65,7 @@ func sourceReport(fenced bool) *podresult.SourceReport {
 func (m takeoverCase) running() takeoverCase {
 	return m.and(func(c *state.Cluster, r *state.Reseed) {
 		pod := jobs.SeedPod(c, *r)
-		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: pod.Name, UID: "uid-pod", Spec: jobs.HelperSpec(pod), Created: c.Now}, Node: "node-7"}
+		r.SeedPod = &state.SeedPod{Pod: pod.Name, UID: "uid-pod", Spec: jobs.HelperSpec(pod), Created: c.Now, Node: "node-7"}
 	})
 }
 

@@ -38,8 +38,8 @@ func TestConditions(t *testing.T) {
 		fine        = "False AllMembersHealthy: all voting members are healthy"
 		notYet      = "False Bootstrapping: the members are starting for the first time"
 	)
-	paused := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
-	hibernated := func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }
+	paused := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
+	hibernated := func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) }
 	closed := func(s *v1alpha1.EtcdClusterSpec) { s.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} }
 	wasAsleep := func(c *state.Cluster) {
 		c.Object.Status.Conditions = []metav1.Condition{{
@@ -254,7 +254,7 @@ func TestStatusHoldsNothingVolatile(t *testing.T) {
 		"quorum lost":  func() *statetest.Builder { return statetest.Formed(3).Crash(1, 2).Unlisted() },
 		"scaling down": func() *statetest.Builder { return statetest.Formed(5).Replicas(3) },
 		"hibernated": func() *statetest.Builder {
-			asleep := func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }
+			asleep := func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) }
 			return statetest.Formed(3).Spec(asleep).NoPod(0, 1, 2).Unlisted()
 		},
 	}
@@ -375,7 +375,7 @@ func TestStatus_TransitionTimeChangesOnlyWithStatus(t *testing.T) {
 }
 
 func manual(s *v1alpha1.EtcdClusterSpec) {
-	s.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual)}
+	s.Repair = &v1alpha1.RepairSpec{Mode: new(v1alpha1.RepairManual)}
 }
 
 // Each attempt fails with another port, and at another time.
@@ -398,7 +398,7 @@ func TestStatus_RepeatedFailureHasStableMessage(t *testing.T) {
 
 func TestStatus_PausedClusterAdvisesResume(t *testing.T) {
 	t.Parallel()
-	paused := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
+	paused := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
 	_, status := settled(statetest.Formed(3).NoPod(1, 2).Unlisted().Spec(paused))
 	if len(status.Waits) != 1 || !ptr.Deref(status.Waits[0].ActionRequired, false) ||
 		!strings.Contains(ptr.Deref(status.Waits[0].Action, ""), "kubectl quorate resume demo") {

@@ -136,10 +136,11 @@ func (s *Session) ReleaseHelpers(ctx context.Context) {
 
 // explain adds what to do to an error.
 func (s *Session) explain(ctx context.Context, err error) error {
+	_, ofFile := errors.AsType[*fs.PathError](err)
 	switch user := s.access.User; {
 	case err != nil && ctx.Err() != nil:
 		return cli.ErrInterrupted
-	case errors.Is(err, syscall.EPIPE) && errors.As(err, new(*fs.PathError)):
+	case errors.Is(err, syscall.EPIPE) && ofFile:
 		return cli.Exit(cli.Failed) // no one reads the output any more
 	case user != nil && etcd.Forbidden(err):
 		var granted []string

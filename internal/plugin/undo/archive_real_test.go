@@ -197,7 +197,7 @@ func TestArchive_BadAnswerIsNoPlan(t *testing.T) {
 		w.Archive = func(_ context.Context, q query.Request, out io.Writer) error {
 			messages := answer
 			if q.Kind == query.KindFind {
-				messages = []query.Message{{Found: &query.Found{History: query.History{Lineage: "l", Own: true}, Revision: 2}}, {End: true}}
+				messages = []query.Message{{Found: &query.Found{Lineage: "l", Own: true, Revision: 2}}, {End: true}}
 			}
 			to := query.NewWriter(out)
 			for _, m := range messages {

@@ -147,7 +147,9 @@ func TestUndo_NeverFillsTheQuota(t *testing.T) {
 				deleted := w.deletePrefix("/d/")
 				p := w.plan(revert("/d/", deleted, deleted))
 				_, err := w.Apply(t.Context(), p)
-				if p.Close(); errors.As(err, new(*QuotaError)) && round > 0 {
+				p.Close()
+				_, overQuota := errors.AsType[*QuotaError](err)
+				if overQuota && round > 0 {
 					break
 				}
 				w.must(err)

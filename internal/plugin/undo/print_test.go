@@ -59,7 +59,7 @@ func TestPrint_EscapesHostileBytes(t *testing.T) {
 			t.Fatal(err)
 		}
 		Result{Counts: [outcomes]int64{Conflict: 1}, Examples: [outcomes][][]byte{Conflict: {key}}}.Print(&result)
-		plan := preview(t, &Plan{Request: Request{Keys: query.Range{Prefix: key}, Into: old, ShowAll: rapid.Bool().Draw(t, "show all")}},
+		plan := preview(t, &Plan{Keys: query.Range{Prefix: key}, Into: old, ShowAll: rapid.Bool().Draw(t, "show all")},
 			step{Action: Create, Key: key, Value: value}, step{Action: Update, Key: key, Value: value, Old: old},
 			step{Action: Delete, Key: key, Old: old, Absent: true, Changed: 3}, step{Action: SkipHeld, Key: key, Value: value})
 		var decoded jsonChange
@@ -121,7 +121,7 @@ func TestPlan_Preview(t *testing.T) {
 			t.Errorf("want %q in:\n%s", want, text)
 		}
 	}
-	if all := preview(t, &Plan{Request: Request{ShowAll: true}}, steps...); strings.Count(all, "create /app/a") != batchKeys {
+	if all := preview(t, &Plan{ShowAll: true}, steps...); strings.Count(all, "create /app/a") != batchKeys {
 		t.Errorf("--show-all does not list every key:\n%s", all)
 	}
 	const warning = "kube-apiserver"

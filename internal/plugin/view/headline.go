@@ -57,7 +57,7 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		since.LastTransitionTime = ptr.Deref(c.setRemark(progressing, obj.Status.Waits), since.LastTransitionTime)
 	}
 	if !since.LastTransitionTime.IsZero() && c.State != Paused { // no condition changes its status for a pause
-		c.Since = ptr.To(since.LastTransitionTime.Time)
+		c.Since = new(since.LastTransitionTime.Time)
 	}
 	c.setAction(obj, conditions)
 	if began := outageBegan(conditions); c.State == Down && !began.IsZero() {

@@ -302,14 +302,14 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 		}
 		for _, st := range pod.Status.ContainerStatuses {
 			if running := st.State.Running; running != nil && st.Name == member.EtcdContainer {
-				m.Started = ptr.To(running.StartedAt.Time)
+				m.Started = new(running.StartedAt.Time)
 			}
 			m.Restarts += st.RestartCount
 		}
 	}
 	for i := range k.Nodes {
 		if k.Nodes[i].Name == m.Node {
-			m.NodeReady = ptr.To(nodeReady(&k.Nodes[i]))
+			m.NodeReady = new(nodeReady(&k.Nodes[i]))
 			m.Zone = cmp.Or(k.Nodes[i].Labels[corev1.LabelTopologyZone], m.Zone)
 		}
 	}
@@ -317,7 +317,7 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 	for _, pvc := range k.PVCs {
 		if size, known := pvc.Status.Capacity[corev1.ResourceStorage]; known &&
 			pvc.Namespace == obj.Namespace && pvc.Name == m.Volume {
-			m.VolumeBytes = ptr.To(size.Value())
+			m.VolumeBytes = new(size.Value())
 		}
 	}
 	if a := answerOf(k, obj, m.Name); a != nil {
@@ -399,7 +399,7 @@ func setLag(k Known, obj *v1alpha1.EtcdCluster, list []Member) {
 	}
 	for i := range list {
 		if a := answerOf(k, obj, list[i].Name); a != nil && a.Applied > 0 {
-			list[i].Behind = ptr.To(max(0, committed-a.Applied))
+			list[i].Behind = new(max(0, committed-a.Applied))
 		}
 	}
 }

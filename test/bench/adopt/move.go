@@ -93,7 +93,7 @@ func move(
 func removeNamespace(ctx context.Context, env *framework.Environment, name string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Minute)
 	defer cancel()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	ns := &corev1.Namespace{Name: name}
 	if err := env.Client.Delete(ctx, ns); err != nil {
 		return fmt.Errorf("delete namespace %s: %w", name, err)
 	}

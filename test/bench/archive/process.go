@@ -48,7 +48,7 @@ func (p *process) end() error {
 		return err
 	}
 	err := p.Wait()
-	if exit := new(exec.ExitError); errors.As(err, &exit) && !exit.Exited() {
+	if exit, is := errors.AsType[*exec.ExitError](err); is && !exit.Exited() {
 		return nil // it ended by the signal
 	}
 	return err

@@ -44,7 +44,7 @@ func newWorld(ctx context.Context, bytes int64) (*world, error) {
 func (w *world) remove(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Minute)
 	defer cancel()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.cluster.Namespace}}
+	ns := &corev1.Namespace{Name: w.cluster.Namespace}
 	if err := w.Client.Delete(ctx, ns); err != nil {
 		return fmt.Errorf("delete namespace %s: %w", ns.Name, err)
 	}

@@ -54,7 +54,7 @@ func (k kubelets) runArchiver(ctx context.Context, pod *corev1.Pod) error {
 			return err
 		}
 		c.archiver = &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			r := archive.Report{State: archive.State{Lineage: "first", Until: time.Now(), Revision: 1}, From: time.Unix(1e9, 0)}
+			r := archive.Report{Lineage: "first", Until: time.Now(), Revision: 1, From: time.Unix(1e9, 0)}
 			if k.fault.Load().uploadsFail.has(cluster) {
 				r.Blocked, r.Problem, r.Fault = true, "access denied", archive.FaultRefused
 			}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/test/bench/gate"
@@ -37,13 +38,14 @@ func (r partResult) row(clusters int) string {
 // printDays prints the newest result.
 func printDays(w io.Writer, results []result) {
 	r := results[len(results)-1]
-	text := fmt.Sprintf("| %d clusters | until every status is right | a bystander's Pod (median, worst) "+
-		"| requests for each cluster | lists of all Nodes or PVs | cores | peak memory |\n", r.clusters)
-	text += "| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n"
+	var text strings.Builder
+	text.WriteString(fmt.Sprintf("| %d clusters | until every status is right | a bystander's Pod (median, worst) "+
+		"| requests for each cluster | lists of all Nodes or PVs | cores | peak memory |\n", r.clusters))
+	text.WriteString("| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")
 	for _, p := range r.day {
-		text += p.row(r.clusters) + "\n"
+		text.WriteString(p.row(r.clusters) + "\n")
 	}
-	_, _ = io.WriteString(w, text) // a terminal or a file
+	_, _ = io.WriteString(w, text.String()) // a terminal or a file
 }
 
 // judgeDays judges the last fleet, and compares its requests with those of the first.

@@ -65,7 +65,7 @@ func (w *world) markZone(ctx context.Context, down bool, pods []corev1.Pod) erro
 	}
 	status := map[bool]corev1.ConditionStatus{true: corev1.ConditionUnknown, false: corev1.ConditionTrue}[down]
 	return errors.Join(inParallel(w.nodes/zones, func(n int) error {
-		return setReady(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeName(n * zones)}}, status)
+		return setReady(&corev1.Node{Name: nodeName(n * zones)}, status)
 	}), inParallel(len(pods), func(n int) error { return setReady(&pods[n], corev1.ConditionFalse) }))
 }
 

@@ -60,10 +60,10 @@ func inZoneOf(node int) *corev1.VolumeNodeAffinity {
 func newNode(n int) *corev1.Node {
 	size := corev1.ResourceList{"cpu": resource.MustParse("128"), "memory": resource.MustParse("512Gi")}
 	node := &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: nodeName(n), Labels: map[string]string{
+		Name: nodeName(n), Labels: map[string]string{
 			corev1.LabelHostname: nodeName(n), corev1.LabelOSStable: string(corev1.Linux),
 			corev1.LabelTopologyZone: zoneOf(n), "pool": "etcd",
-		}},
+		},
 		Status: corev1.NodeStatus{Allocatable: size, Capacity: size, Conditions: []corev1.NodeCondition{{
 			Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-time.Hour)),
 		}}},

@@ -78,7 +78,7 @@ func (m measurement) createTenants(ctx context.Context) error {
 		namespaces = append(namespaces, "team-"+strconv.Itoa(n))
 	}
 	objects := []client.Object{&v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key(0).Name},
+		Namespace: namespace, Name: key(0).Name,
 		Spec: v1alpha1.EtcdClusterSpec{
 			Version: new(scope.Etcd()),
 			Access: &v1alpha1.AccessSpec{ // the simulated members have no users
@@ -88,7 +88,7 @@ func (m measurement) createTenants(ctx context.Context) error {
 		},
 	}}
 	for _, name := range namespaces {
-		objects = append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		objects = append(objects, &corev1.Namespace{Name: name})
 	}
 	for n := range m.users {
 		objects = append(objects, newUser(namespaces[1+n%teams], "user-"+strconv.Itoa(n)))
@@ -101,7 +101,7 @@ func (m measurement) createTenants(ctx context.Context) error {
 
 func newUser(in, name string, secrets ...v1alpha1.UserSecret) *v1alpha1.EtcdUser {
 	return &v1alpha1.EtcdUser{
-		ObjectMeta: metav1.ObjectMeta{Namespace: in, Name: name},
+		Namespace: in, Name: name,
 		Spec: v1alpha1.EtcdUserSpec{
 			ClusterName: key(0).Name, ClusterNamespace: new(namespace), AllRights: new(true), Secrets: secrets,
 		},
@@ -120,7 +120,7 @@ func (m measurement) createAll(ctx context.Context, objects []client.Object) err
 // renewAll requests a renewal, and returns how long it takes until every healthy user reports a new certificate.
 func (m measurement) renewAll(ctx context.Context) (time.Duration, error) {
 	time.Sleep(3 * time.Second) // certificates of the last second are not renewed
-	began, c := time.Now(), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key(0).Name}}
+	began, c := time.Now(), &v1alpha1.EtcdCluster{Namespace: namespace, Name: key(0).Name}
 	patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: %q}}}`,
 		v1alpha1.AnnotationRenewCertificates, began.UTC().Format(time.RFC3339))
 	if err := m.world.client.Patch(ctx, c, client.RawPatch(types.MergePatchType, patch)); err != nil {
@@ -164,7 +164,7 @@ func (m measurement) breakTenant(ctx context.Context) (repair func() error, err 
 		return nil, errors.Join(err, silent.Close())
 	}
 	objects = append(objects, deadWebhook(silent.Addr().String()), newUser(broken, "deleted"),
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: broken, Name: "taken"}},
+		&corev1.Secret{Namespace: broken, Name: "taken"},
 		newUser(broken, "split",
 			v1alpha1.UserSecret{Name: "cert", Data: map[string]v1alpha1.UserValue{"tls.crt": v1alpha1.ValueCertificate}},
 			v1alpha1.UserSecret{Name: "taken", Data: map[string]v1alpha1.UserValue{"tls.key": v1alpha1.ValuePrivateKey}}))
@@ -211,7 +211,7 @@ func stuffedUser() ([]client.Object, error) {
 
 func deadWebhook(address string) *admissionv1.ValidatingWebhookConfiguration {
 	return &admissionv1.ValidatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: hanging},
+		Name: hanging,
 		Webhooks: []admissionv1.ValidatingWebhook{{
 			Name: "hanging.example.com", AdmissionReviewVersions: []string{"v1"},
 			TimeoutSeconds: new(int32(30)), // the longest that Kubernetes allows
@@ -220,9 +220,7 @@ func deadWebhook(address string) *admissionv1.ValidatingWebhookConfiguration {
 			ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{hanging: "true"}},
 			Rules: []admissionv1.RuleWithOperations{{
 				Operations: []admissionv1.OperationType{admissionv1.Create, admissionv1.Update},
-				Rule: admissionv1.Rule{
-					APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"secrets"},
-				},
+				APIGroups:  []string{""}, APIVersions: []string{"v1"}, Resources: []string{"secrets"},
 			}},
 		}},
 	}

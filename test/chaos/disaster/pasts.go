@@ -10,7 +10,6 @@ import (
 	"filippo.io/age"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/framework"
@@ -69,7 +68,7 @@ func addKey(ctx context.Context, s *site) error {
 	}
 	s.keys = slices.Insert(s.keys, 0, key.String())
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.key.Namespace, Name: "keys"},
+		Namespace: s.key.Namespace, Name: "keys",
 		StringData: map[string]string{"identity": strings.Join(s.keys, "\n")},
 	}
 	if len(s.keys) == 1 {

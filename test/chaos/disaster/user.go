@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -64,7 +63,7 @@ func (s *site) await(ctx context.Context, missing func(*v1alpha1.EtcdCluster) st
 }
 
 func (s *site) edit(ctx context.Context, change func(*v1alpha1.EtcdClusterSpec)) error {
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.key.Namespace, Name: s.key.Name}}
+	c := &v1alpha1.EtcdCluster{Namespace: s.key.Namespace, Name: s.key.Name}
 	return s.Edit(ctx, c, func() { change(&c.Spec) })
 }
 

@@ -9,7 +9,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -47,7 +46,7 @@ func (s *scene) addOperator(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	second := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: first.Namespace, Name: "second"}, Spec: first.Spec}
+	second := &corev1.Pod{Namespace: first.Namespace, Name: "second", Spec: first.Spec}
 	manager := &second.Spec.Containers[0]
 	manager.Args = slices.DeleteFunc(manager.Args, func(arg string) bool { return arg == "--leader-elect" })
 	s.cure(func(ctx context.Context) error { return client.IgnoreNotFound(s.Client.Delete(ctx, second)) })
@@ -98,7 +97,7 @@ func (s *scene) killOperatorAfter(ctx context.Context, acts int) error {
 		return err
 	}
 	s.killStandbys(ctx)
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: metadata.OperatorLease}}
+	lease := &coordinationv1.Lease{Namespace: pod.Namespace, Name: metadata.OperatorLease}
 	return errors.Join(s.KillOperator(ctx), client.IgnoreNotFound(s.Client.Delete(ctx, lease)))
 }
 

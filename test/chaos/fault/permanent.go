@@ -102,7 +102,7 @@ func (s *scene) restoreFromDeadBucket(ctx context.Context) error {
 // edit returns an action that merges JSON into the spec of the EtcdCluster.
 func (s *scene) edit(spec string) func(context.Context) error {
 	return func(ctx context.Context) error {
-		obj := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: cluster.Name}}
+		obj := &v1alpha1.EtcdCluster{Namespace: s.Namespace, Name: cluster.Name}
 		return s.Client.Patch(ctx, obj, client.RawPatch(types.MergePatchType, []byte(`{"spec": `+spec+`}`)),
 			client.FieldValidation(metav1.FieldValidationStrict))
 	}

@@ -46,7 +46,7 @@ func (v *Verdict) continueAfterRestore(c *chapter) bool {
 
 // revisionWith is the last revision that had exactly these keys, values and versions; 0 if there is none.
 func (c *chapter) revisionWith(wanted []model.KeyValue) int64 {
-	all := model.EtcdRequest{Type: model.Range, Range: &model.RangeRequest{RangeOptions: model.RangeOptions{End: "\xff"}}}
+	all := model.EtcdRequest{Type: model.Range, Range: &model.RangeRequest{End: "\xff"}}
 	for revision := c.last(); revision > 0; revision-- {
 		state, err := c.replay.StateForRevision(revision)
 		if _, answer := state.Step(all); err == nil && slices.Equal(answer.Range.KVs, wanted) {

@@ -41,7 +41,7 @@ func TestCheckUnhealed_RepairedOrReportedByDeadline(t *testing.T) {
 			}
 		})
 		h.Faults = []history.Fault{{
-			Span: history.Span{From: 10 * time.Second, To: 400 * time.Second}, Deadline: 100 * time.Second, Remedy: c.remedy,
+			From: 10 * time.Second, To: 400 * time.Second, Deadline: 100 * time.Second, Remedy: c.remedy,
 		}}
 		v := &Verdict{}
 		v.checkUnhealed(h)
@@ -76,7 +76,7 @@ func TestCheckUnhealed_SlowMemberAvoided(t *testing.T) {
 			}
 		})
 		h.Faults = []history.Fault{{
-			Span: history.Span{From: 10 * time.Second, To: 50 * time.Second}, Deadline: time.Minute,
+			From: 10 * time.Second, To: 50 * time.Second, Deadline: time.Minute,
 			Members: []string{h.Looks[0].Members[0].Name}, Slow: "Disk", Avoided: c.avoided,
 		}}
 		v := &Verdict{}

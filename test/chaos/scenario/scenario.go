@@ -13,7 +13,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
 
 	"github.com/quorate/quorate/test/chaos/cluster"
@@ -125,7 +124,7 @@ func (s *scenario) cleanUp(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.Client.Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.Namespace}})
+	return s.Client.Delete(ctx, &corev1.Namespace{Name: s.Namespace})
 }
 
 func (s *scenario) say(format string, args ...any) {

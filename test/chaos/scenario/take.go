@@ -45,8 +45,8 @@ func (s *scenario) take(ctx context.Context, step Step) error {
 	}
 	s.say("%s", step.title())
 	s.before = s.Look()
-	record := history.Step{Name: step.Name, StopsAll: step.stopsAll}
-	record.From = s.Now()
+	record := history.Step{Name: step.Name, StopsAll: step.stopsAll,
+		From: s.Now()}
 	err := s.disturb(ctx, step)
 	if err == nil {
 		err = s.awaitEnd(ctx, step)

@@ -157,6 +157,6 @@ func (s *scenario) canceled(ctx context.Context) error {
 
 // stopSource scales it to zero. Its members get their full grace period, in which they still serve open connections.
 func (s *scenario) stopSource(ctx context.Context) error {
-	source := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: cluster.Source}}
+	source := &appsv1.StatefulSet{Namespace: s.Namespace, Name: cluster.Source}
 	return s.Client.Patch(ctx, source, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"replicas": 0}}`)))
 }

@@ -89,7 +89,7 @@ func (t *Traffic) keep(r *recorder) {
 	defer t.mu.Unlock()
 	for _, op := range r.calls.Operations() {
 		t.chapter.Calls = append(t.chapter.Calls, history.Call{
-			Span:   history.Span{From: time.Duration(op.Call), To: time.Duration(op.Return)},
+			From: time.Duration(op.Call), To: time.Duration(op.Return),
 			Client: r.client, Stream: op.ClientId,
 			Request: op.Input.(model.EtcdRequest), Answer: op.Output.(model.MaybeEtcdResponse),
 		})

@@ -22,15 +22,16 @@ type Permission struct {
 
 // String is "get pods" or, with what is set, "get leases of coordination.k8s.io named demo in namespace ns".
 func (r Permission) String() string {
-	s := r.Verb + " " + r.Resource
+	var s strings.Builder
+	s.WriteString(r.Verb + " " + r.Resource)
 	for _, part := range []struct{ word, value string }{
 		{" of ", r.Group}, {" named ", r.Name}, {" in namespace ", r.Namespace},
 	} {
 		if part.value != "" {
-			s += part.word + part.value
+			s.WriteString(part.word + part.value)
 		}
 	}
-	return s
+	return s.String()
 }
 
 // Covers reports whether the right allows the request.

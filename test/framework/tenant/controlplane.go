@@ -112,8 +112,8 @@ func (c *ControlPlane) Failure() error {
 func (c *ControlPlane) Config() *rest.Config {
 	return &rest.Config{
 		Host: c.place.url(), BearerToken: c.access.admin,
-		TLSClientConfig: rest.TLSClientConfig{CAFile: c.access.caFile()},
-		QPS:             -1, // what is measured must not wait for a limit of the client
+		CAFile: c.access.caFile(),
+		QPS:    -1, // what is measured must not wait for a limit of the client
 	}
 }
 

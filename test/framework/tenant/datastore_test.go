@@ -8,9 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -36,10 +34,10 @@ func (p *published) Get(_ context.Context, _ client.ObjectKey, obj client.Object
 func publish(endpoints ...string) *published {
 	p := &published{}
 	p.cluster.Status.Endpoints = endpoints
-	p.cluster.Status.TLS = &v1alpha1.TLSStatus{ClientSecret: ptr.To("demo-client-tls")}
+	p.cluster.Status.TLS = &v1alpha1.TLSStatus{ClientSecret: new("demo-client-tls")}
 	p.secret = corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1"},
-		Data:       map[string][]byte{"ca.crt": []byte("ca"), "tls.crt": []byte("crt"), "tls.key": []byte("key")},
+		ResourceVersion: "1",
+		Data:            map[string][]byte{"ca.crt": []byte("ca"), "tls.crt": []byte("crt"), "tls.key": []byte("key")},
 	}
 	return p
 }

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/utils/ptr"
 )
 
 // watchTimeout is asked for so that no watch ends by the API server's own limit while a test runs.
@@ -78,7 +77,7 @@ func (w *Watch) open(ctx context.Context) (watch.Interface, error) {
 	return w.kind.of(w.client, w.namespace).Watch(ctx, metav1.ListOptions{
 		ResourceVersion:     strconv.FormatUint(w.revision, 10),
 		AllowWatchBookmarks: true,
-		TimeoutSeconds:      ptr.To(int64(watchTimeout.Seconds())),
+		TimeoutSeconds:      new(int64(watchTimeout.Seconds())),
 	})
 }
 

@@ -198,13 +198,13 @@ func (b *googleBucket) Delete(ctx context.Context, name string) error {
 
 // answers reports whether the error is a response with the status.
 func answers(err error, status int) bool {
-	var answer *googleapi.Error
-	return errors.As(err, &answer) && answer.Code == status
+	answer, is := errors.AsType[*googleapi.Error](err)
+	return is && answer.Code == status
 }
 
 // explain says what the user can do about a request that the store rejected.
 func (b *googleBucket) explain(err error) error {
-	var noToken *auth.Error
+	_, noToken := errors.AsType[*auth.Error](err)
 	switch {
 	case err == nil:
 		return nil
@@ -214,7 +214,7 @@ func (b *googleBucket) explain(err error) error {
 		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
 	case answers(err, http.StatusBadRequest), answers(err, http.StatusForbidden):
 		return denied(err.Error())
-	case answers(err, http.StatusUnauthorized), errors.As(err, &noToken):
+	case answers(err, http.StatusUnauthorized), noToken:
 		return rejected(err.Error())
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)

@@ -34,7 +34,7 @@ func (n namingKeys) explain(err error) error {
 		return err
 	}
 	hint := n.missingCredentials()
-	if errors.As(err, new(*tls.CertificateVerificationError)) {
+	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
 		hint = n.missingCA()
 	}
 	if hint == "" {

@@ -23,11 +23,11 @@ func chooseResendPause(response *http.Response, err error, attempt int) time.Dur
 // countAttempts returns how many attempts a request gets if it keeps ending this way. A slower failure gets fewer.
 // Google advises repeating a request after 408 and any 5xx (cloud.google.com/storage/docs/retry-strategy).
 func countAttempts(response *http.Response, err error) int {
-	var network net.Error
+	network, ofNetwork := errors.AsType[net.Error](err)
 	switch {
 	case errors.Is(err, errSilent):
 		return 3
-	case errors.As(err, &network) && network.Timeout(): // connecting has already taken up to 30 s
+	case ofNetwork && network.Timeout(): // connecting has already taken up to 30 s
 		return 1
 	case err != nil:
 		return 4

@@ -26,7 +26,7 @@ func Lookup(server netip.Addr, name string, want netip.Addr, limit timeout.Secon
 		return fmt.Errorf("look up %s: %w", name, err)
 	}
 	query := dnsmessage.Message{
-		Header: dnsmessage.Header{ID: 1, RecursionDesired: true},
+		ID: 1, RecursionDesired: true,
 		Questions: []dnsmessage.Question{{
 			Name: question, Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET,
 		}},

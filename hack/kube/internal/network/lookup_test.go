@@ -34,7 +34,7 @@ func TestExpectAddress(t *testing.T) {
 
 func answer(t *testing.T, addresses []string) []byte {
 	t.Helper()
-	message := dnsmessage.Message{Header: dnsmessage.Header{Response: true}}
+	message := dnsmessage.Message{Response: true}
 	name := dnsmessage.MustNewName("a.")
 	for _, address := range addresses {
 		message.Answers = append(message.Answers, dnsmessage.Resource{

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
 
 	"github.com/quorate/quorate/hack/kube/internal/volume"
@@ -61,10 +60,8 @@ func (p Provisioner) persistentVolume(options controller.ProvisionOptions, size 
 	capacity := corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(size, resource.BinarySI)}
 	node := options.SelectedNodeName
 	return &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:        options.PVName,
-			Annotations: map[string]string{nodeAnnotation: node},
-		},
+		Name:        options.PVName,
+		Annotations: map[string]string{nodeAnnotation: node},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity:                      capacity,
 			AccessModes:                   options.PVC.Spec.AccessModes,

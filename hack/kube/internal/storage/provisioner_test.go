@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
 
 	"github.com/quorate/quorate/hack/kube/internal/volume"
@@ -20,7 +19,7 @@ func options(node string, mode corev1.PersistentVolumeAccessMode) controller.Pro
 		PVName: "pvc-1", SelectedNodeName: node,
 		StorageClass: &storagev1.StorageClass{ReclaimPolicy: &reclaim},
 		PVC: &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Name: "data"},
+			Name: "data",
 			Spec: corev1.PersistentVolumeClaimSpec{
 				AccessModes: []corev1.PersistentVolumeAccessMode{mode},
 				Resources: corev1.VolumeResourceRequirements{
@@ -72,7 +71,7 @@ func TestPersistentVolume_MatchesRealVolume(t *testing.T) {
 }
 
 func TestDelete_VolumeWithoutNode(t *testing.T) {
-	err := Provisioner{}.Delete(context.Background(), &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "x"}})
+	err := Provisioner{}.Delete(context.Background(), &corev1.PersistentVolume{Name: "x"})
 	if err == nil || !strings.Contains(err.Error(), nodeAnnotation) {
 		t.Errorf("got error %v, want one that names the missing annotation", err)
 	}

@@ -18,16 +18,16 @@ func storageOf(size string) corev1.ResourceList {
 // boundPVC asks for 2Gi and has 1Gi.
 func boundPVC() (*corev1.PersistentVolumeClaim, *corev1.PersistentVolume) {
 	pvc := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "data"},
+		Namespace: "default", Name: "data",
 		Spec: corev1.PersistentVolumeClaimSpec{
 			VolumeName: "pvc-1", Resources: corev1.VolumeResourceRequirements{Requests: storageOf("2Gi")},
 		},
 		Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound, Capacity: storageOf("1Gi")},
 	}
 	pv := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: "pvc-1", Annotations: map[string]string{
+		Name: "pvc-1", Annotations: map[string]string{
 			provisionedBy: ProvisionerName, nodeAnnotation: "worker-1",
-		}},
+		},
 		Spec: corev1.PersistentVolumeSpec{Capacity: storageOf("1Gi")},
 	}
 	return pvc, pv

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -119,10 +120,8 @@ func IsMountPoint(path string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	for _, point := range points {
-		if point == path {
-			return true, nil
-		}
+	if slices.Contains(points, path) {
+		return true, nil
 	}
 	return false, nil
 }

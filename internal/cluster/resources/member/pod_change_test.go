@@ -186,8 +186,8 @@ func TestImage_RepositoryPrecedence(t *testing.T) {
 			c := spectest.Cluster()
 			c.Spec.Image = tc.spec
 			observed := &state.Cluster{
-				Object:           c,
-				OperatorSettings: state.OperatorSettings{PodSettings: state.PodSettings{ImageRepository: tc.operators}},
+				Object:          c,
+				ImageRepository: tc.operators,
 			}
 			if got := Image(observed, "3.6.16"); got != tc.want {
 				t.Errorf("the image is %s, want %s", got, tc.want)

@@ -96,7 +96,7 @@ func TestAffinity_DefaultAntiAffinity(t *testing.T) {
 }
 
 func TestAffinity_AvoidsMembersThatStay(t *testing.T) {
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: new(int32(2))}}
+	c := &v1alpha1.EtcdCluster{Name: "demo", Spec: v1alpha1.EtcdClusterSpec{Replicas: new(int32(2))}}
 	pod := func(name string) labels.Set {
 		return labels.Set(metadata.Merge(metadata.Selector("demo"), map[string]string{metadata.LabelMember: name}))
 	}

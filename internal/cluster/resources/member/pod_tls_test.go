@@ -142,16 +142,16 @@ func mounted(pod *corev1.Pod, file string) bool {
 
 func TestVolumesWithCertificates(t *testing.T) {
 	secret := func(name, secret string) corev1.Volume {
-		return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+		return corev1.Volume{Name: name, Secret: &corev1.SecretVolumeSource{
 			SecretName: secret, DefaultMode: new(int32(0o440)),
 			// Without ca.crt: what is trusted comes from the ConfigMap alone, which the Pod names.
 			Items: []corev1.KeyToPath{{Key: "tls.crt", Path: "tls.crt"}, {Key: "tls.key", Path: "tls.key"}},
-		}}}
+		}}
 	}
 	want := []corev1.Volume{
-		{Name: "trust", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
-			LocalObjectReference: corev1.LocalObjectReference{Name: spectest.Trust}, DefaultMode: new(int32(0o440)),
-		}}},
+		{Name: "trust", ConfigMap: &corev1.ConfigMapVolumeSource{
+			Name: spectest.Trust, DefaultMode: new(int32(0o440)),
+		}},
 		secret("peer-tls", "demo-peer-tls"), secret("server-tls", "demo-server-tls"), secret("client-tls", "demo-client-tls"),
 	}
 	want[3].Secret.Optional = new(true) // only etcdctl needs it

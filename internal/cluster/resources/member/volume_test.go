@@ -209,7 +209,7 @@ func TestParseVolume_InconsistentRecords(t *testing.T) {
 
 func TestSetOwnerLeavesOtherOwnersAlone(t *testing.T) {
 	other := metav1.OwnerReference{APIVersion: "v1", Kind: "ConfigMap", Name: "x", UID: "x"}
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{other}}}
+	pvc := &corev1.PersistentVolumeClaim{OwnerReferences: []metav1.OwnerReference{other}}
 	metadata.SetOwner(pvc, spectest.Cluster(), true)
 	metadata.SetOwner(pvc, spectest.Cluster(), true)
 	if len(pvc.OwnerReferences) != 2 || metadata.OwnerOf(pvc) != spectest.UID {

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -222,7 +221,7 @@ func (b *Builder) volume(m state.Member) *state.Volume {
 		Name: metadata.VolumeName(Name, m.Slot, m.ID), UID: types.UID("uid-volume-" + metadata.FormatID(m.ID)),
 		ResourceVersion: "1", Slot: m.Slot, Generation: 1, Token: Token, Size: b.size(), MemberID: m.ID,
 		ClusterID: b.c.Etcd.ClusterID, Version: Version, PeerURL: metadata.PeerURL(b.c.Object, m.Slot),
-		PersistentVolume: "pv-" + metadata.FormatID(m.ID), SizeInSpec: ptr.To(member.StorageSize(b.c.Object)).Value(),
+		PersistentVolume: "pv-" + metadata.FormatID(m.ID), SizeInSpec: new(member.StorageSize(b.c.Object)).Value(),
 	}
 	if b.c.Latch != nil {
 		v.Generation = b.c.Latch.Generation

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -18,7 +16,7 @@ import (
 // and all Pods trust and serve what is published. A cluster that has no Kubernetes objects yet gets no certificates
 // either.
 func (b *Builder) TLS() *Builder {
-	return b.TLSFor(v1alpha1.TLSSpec{Mode: ptr.To(v1alpha1.TLSManaged)})
+	return b.TLSFor(v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSManaged)})
 }
 
 // TLSFor is like TLS, with the given TLS settings in the spec.

@@ -4,8 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -106,7 +104,7 @@ const theirName = "etcd.example.com"
 func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 	b.c.TLS.Managed = false
 	b.TLSSpec(func(s *v1alpha1.TLSSpec) {
-		s.Mode, s.Secrets, s.CertManager = ptr.To(mode), nil, nil
+		s.Mode, s.Secrets, s.CertManager = new(mode), nil, nil
 		if mode == v1alpha1.TLSSecrets {
 			s.Secrets = &v1alpha1.SecretsTLS{Peer: "my-peer", Server: "my-server", Client: "my-client"}
 		} else {

@@ -67,10 +67,11 @@ func (e *rejectedError) Unwrap() error { return e.error }
 
 // notApplied explains an error of apply that retrying does not fix; nil for any other.
 func notApplied(err error, a *v1alpha1.EtcdArchive) *reasons.Problem {
+	_, rejected := errors.AsType[*rejectedError](err)
 	switch foreign, is := errors.AsType[*foreignError](err); {
 	case is:
 		return new(foreign.problem())
-	case errors.As(err, new(*rejectedError)), apierrors.IsForbidden(err), apierrors.IsInvalid(err):
+	case rejected, apierrors.IsForbidden(err), apierrors.IsInvalid(err):
 		return backups.OfRefusal(err, a.Spec.ClusterName)
 	default:
 		return nil

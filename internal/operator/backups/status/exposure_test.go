@@ -27,7 +27,7 @@ func TestExposure_EndsOnlyWithAListing(t *testing.T) {
 		{"not tested yet", listed(report.Exposed{Expiring: true}), "earlier backups, until one retention window after the next restore test passes"},
 		{"tested", listed(report.Exposed{Expiring: true, Replaced: now}), dated},
 		{"the archiver is down", nil, dated},
-		{"it has not listed the storage", &report.Report{State: report.State{Lineage: "l", Until: now}}, dated},
+		{"it has not listed the storage", &report.Report{Lineage: "l", Until: now}, dated},
 		{"the search has failed", listed(report.Exposed{Unknown: true}), dated},
 		{"the Pod of the snapshot is gone", reported(0, ""), dated},
 		{

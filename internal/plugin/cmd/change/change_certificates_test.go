@@ -6,7 +6,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/cli/clitest"
@@ -20,7 +19,7 @@ func TestRenewCertificates_AdviceIfNotOperatorIssued(t *testing.T) {
 			"demo-operator-issued",
 	} {
 		cluster := clitest.Demo()
-		cluster.Spec.TLS = &v1alpha1.TLSSpec{Mode: ptr.To(mode)}
+		cluster.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(mode)}
 		p, said := clitest.New(t, cluster, "")
 		if err := renewCertificates(t.Context(), p, noWait, "demo"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q; said:\n%s", mode, err, want, said)
@@ -39,9 +38,9 @@ func TestRenewedSince(t *testing.T) {
 		want   bool
 	}{
 		"the operator does not report the issue time":  {reason: v1alpha1.ReasonCertificatesValid},
-		"one certificate is older":                     {issued: ptr.To(metav1.NewTime(asked.Add(-time.Minute))), reason: v1alpha1.ReasonCertificatesValid},
-		"members still serve the previous certificate": {issued: ptr.To(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificateRenewing},
-		"all is done": {issued: ptr.To(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificatesValid, want: true},
+		"one certificate is older":                     {issued: new(metav1.NewTime(asked.Add(-time.Minute))), reason: v1alpha1.ReasonCertificatesValid},
+		"members still serve the previous certificate": {issued: new(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificateRenewing},
+		"all is done": {issued: new(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificatesValid, want: true},
 	} {
 		cluster := clitest.Demo()
 		cluster.Status.TLS = &v1alpha1.TLSStatus{CertificatesIssued: c.issued}

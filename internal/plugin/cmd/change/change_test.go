@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/cli/clitest"
@@ -17,13 +15,13 @@ import (
 func lost() *v1alpha1.EtcdCluster {
 	c := clitest.Demo()
 	c.Status.QuorumLoss = &v1alpha1.QuorumLossStatus{
-		ID: "bf3e4140961f62b0", Chosen: ptr.To("demo-0"), Plan: []string{"keep the volumes of the lost cluster"},
+		ID: "bf3e4140961f62b0", Chosen: new("demo-0"), Plan: []string{"keep the volumes of the lost cluster"},
 		Survivors: []v1alpha1.SurvivorStatus{{
-			Name: "demo-0", Term: ptr.To[int64](4), Index: ptr.To[int64](120), Committed: ptr.To[int64](119),
+			Name: "demo-0", Term: new(int64(4)), Index: new(int64(120)), Committed: new(int64(119)),
 		}},
 		Missing: []v1alpha1.MissingStatus{
-			{Name: "demo-1", Node: ptr.To("node-1"), Fenced: ptr.To(true), Reason: "its PVC was deleted"},
-			{Name: "demo-2", Node: ptr.To("node-2"), Fenced: ptr.To(false), Reason: "its PVC was deleted"},
+			{Name: "demo-1", Node: new("node-1"), Fenced: new(true), Reason: "its PVC was deleted"},
+			{Name: "demo-2", Node: new("node-2"), Fenced: new(false), Reason: "its PVC was deleted"},
 		},
 		MayBeLost: "writes after entry 120 of term 4",
 	}

@@ -224,7 +224,7 @@ func (l *logReader) open(ctx context.Context, pod *corev1.Pod) (*memberLog, erro
 		options.TailLines = &l.options.tail
 	}
 	if l.options.since > 0 {
-		options.SinceSeconds = ptr.To(max(1, int64(l.options.since.Seconds())))
+		options.SinceSeconds = new(max(1, int64(l.options.since.Seconds())))
 	}
 	if l.options.previous && !slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		return s.Name == member.EtcdContainer && s.RestartCount > 0

@@ -72,7 +72,7 @@ func etcdSource(t *testing.T, module string) string {
 	}
 	all := strings.Builder{}
 	all.WriteString(io.ErrUnexpectedEOF.Error())
-	for _, dir := range strings.Fields(string(out)) {
+	for dir := range strings.FieldsSeq(string(out)) {
 		readGo(t, dir, &all)
 	}
 	return strings.ToLower(all.String())

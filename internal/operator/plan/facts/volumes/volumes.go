@@ -13,7 +13,7 @@ import (
 )
 
 // SpecSize is spec.storage.size in bytes.
-func SpecSize(c *state.Cluster) int64 { return ptr.To(member.StorageSize(c.Object)).Value() }
+func SpecSize(c *state.Cluster) int64 { return new(member.StorageSize(c.Object)).Value() }
 
 // MaxSize is spec.storage.maxSize in bytes; 0 without automatic growth.
 func MaxSize(c *state.Cluster) int64 {
