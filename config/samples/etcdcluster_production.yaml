@@ -47,8 +47,9 @@ spec:
       priorityClassName: quorate-members
       resources:
         requests:
-          cpu: "2" # EDIT: for each member; it must fit on your nodes
-          memory: 8Gi # EDIT: twice the largest database
+          cpu: 500m # for each member. Raise it for a busy cluster
+          # The operator raises the memory request with the data. Where it cannot, as under a ResourceQuota on memory,
+          # set one here: docs/operate/change.md#the-default-memory-request
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone # EDIT: without three zones, use kubernetes.io/hostname
           minDomains: 3
@@ -92,7 +93,7 @@ spec:
       region: eu-central-1 # EDIT
       credentialsSecret:
         name: s3
-  encryption: # it cannot be added later
+  encryption: # it cannot be removed later
     identitySecret:
       name: backup-key
 ---

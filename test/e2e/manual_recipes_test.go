@@ -177,7 +177,7 @@ func (r *reader) startSampleDirectory(s recipeStore) {
 	class := &schedulingv1.PriorityClass{Name: "members-" + r.namespace}
 	r.t.Cleanup(func() { r.must(client.IgnoreNotFound(r.Client.Delete(context.Background(), class))) })
 	local := strings.NewReplacer("shop", r.namespace, ": production", ": demo", "quorate-members", class.Name,
-		"fast-ssd", "standard", "replicas: 3", "replicas: 1", `cpu: "2"`, "cpu: 100m", "memory: 8Gi", "memory: 256Mi",
+		"fast-ssd", "standard", "replicas: 3", "replicas: 1", "cpu: 500m", "cpu: 100m",
 		"region: eu-central-1", "region: us-east-1\n      endpoint: "+s.inside)
 	files, err := filepath.Glob(filepath.Join(r.Root, "config", "samples", "production", "*.yaml"))
 	r.must(err)

@@ -151,7 +151,7 @@ func (r *reader) applyProductionSample(endpoint string) *cluster {
 		": production":         ": demo",
 		"fast-ssd":             "standard",
 		"region: eu-central-1": "region: us-east-1\n      endpoint: " + endpoint,
-		`cpu: "2"`:             "cpu: 100m", // a node may have only two cores, which all tests share
+		"cpu: 500m":            "cpu: 100m", // a node may have only two cores, which all tests share
 	} {
 		if !strings.Contains(manifest, old) {
 			r.t.Fatalf("the sample no longer contains %q", old)

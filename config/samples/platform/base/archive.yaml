@@ -14,6 +14,6 @@ spec:
       region: eu-central-1 # EDIT
       credentialsSecret:
         name: s3
-  encryption: # it cannot be added later
+  encryption: # it cannot be removed later
     identitySecret:
       name: backup-key
