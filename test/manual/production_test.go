@@ -19,7 +19,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/docs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 )
 
@@ -39,7 +38,8 @@ type sample struct {
 func (s *sample) spec() *v1alpha1.EtcdClusterSpec { return &s.cluster.Spec }
 func (s *sample) pod() *v1alpha1.PodSpec          { return s.cluster.Spec.PodTemplate.Spec }
 
-// checks has an entry for each line of the checklist: whether a sample meets it, and an edit that violates it.
+// checks has an entry for each item of the checklist that the samples meet: whether a sample meets it, and an edit
+// that violates it.
 var checks = map[string]struct {
 	met     func(*sample) bool
 	violate func(*sample)
@@ -48,7 +48,7 @@ var checks = map[string]struct {
 		func(s *sample) bool { return slices.Contains([]int32{3, 5}, *s.spec().Replicas) },
 		func(s *sample) { *s.spec().Replicas = 1 },
 	},
-	"Availability zones": {
+	"Zones": {
 		func(s *sample) bool {
 			return slices.ContainsFunc(s.pod().TopologySpreadConstraints, func(c corev1.TopologySpreadConstraint) bool {
 				return c.TopologyKey == corev1.LabelTopologyZone && c.WhenUnsatisfiable == corev1.DoNotSchedule &&
@@ -59,50 +59,76 @@ var checks = map[string]struct {
 	},
 	"StorageClass": {
 		func(s *sample) bool {
-			return ptr.Deref(s.spec().Storage.StorageClassName, "") != "" && s.spec().Storage.Ephemeral == nil
+			return ptr.Deref(s.spec().Storage.StorageClassName, "") != ""
 		},
 		func(s *sample) { s.spec().Storage.StorageClassName = nil },
 	},
-	"Disk size": {
+	"Growth": {
 		func(s *sample) bool {
-			size := s.spec().Storage.Size.Value()
-			return size >= 2<<30 && s.spec().Storage.MaxSize.Value() > size && s.spec().Etcd.QuotaBackendBytes == nil
+			storage := s.spec().Storage
+			size := ptr.Deref(storage.Size, resource.MustParse("8Gi"))
+			fixedQuota := s.spec().Etcd != nil && s.spec().Etcd.QuotaBackendBytes != nil
+			return storage.MaxSize.Cmp(size) > 0 && storage.Ephemeral == nil && !fixedQuota
 		},
-		func(s *sample) { s.spec().Etcd.QuotaBackendBytes = new(resource.MustParse("2Gi")) },
+		func(s *sample) { s.spec().Storage.Size = s.spec().Storage.MaxSize },
+	},
+	"Size": {
+		func(s *sample) bool { return s.spec().Storage.Size.Value() >= 2<<30 },
+		func(s *sample) { s.spec().Storage.Size = new(resource.MustParse("1Gi")) },
 	},
 	"CPU": {
 		func(s *sample) bool {
-			return s.pod().Resources.Requests.Cpu().MilliValue() >= 2000 && s.pod().Resources.Limits.Cpu().IsZero()
+			return s.pod().Resources.Requests.Cpu().MilliValue() == 500 && s.pod().Resources.Limits.Cpu().IsZero()
 		},
 		func(s *sample) { s.pod().Resources.Limits = s.pod().Resources.Requests },
 	},
+	// Any memory in the spec, even a limit, would stop the request from following the data.
 	"Memory": {
-		func(s *sample) bool {
-			largest := member.QuotaBackendBytes(&s.cluster, s.spec().Storage.MaxSize.Value())
-			return s.pod().Resources.Requests.Memory().Value() >= 2*largest &&
-				*s.pod().PriorityClassName == s.priority.Name && s.priority.Value > 0
+		func(s *sample) bool { return !member.SetsMemory(&s.cluster) },
+		func(s *sample) {
+			s.pod().Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("8Gi")}
 		},
-		func(s *sample) { s.spec().Storage.MaxSize.Add(resource.MustParse("1Gi")) },
+	},
+	"Priority": {
+		func(s *sample) bool { return *s.pod().PriorityClassName == s.priority.Name && s.priority.Value > 0 },
+		func(s *sample) { s.priority.Name = "another" },
+	},
+	"Version": {
+		func(s *sample) bool { return s.spec().Version != nil },
+		func(s *sample) { s.spec().Version = nil },
+	},
+	"Authentication": {
+		func(s *sample) bool { return s.sets("access.authentication", "Enabled") },
+		func(s *sample) { s.objects = nil },
+	},
+	"Key": {
+		func(s *sample) bool { return s.archive.Spec.Encryption != nil },
+		func(s *sample) { s.archive.Spec.Encryption = nil },
 	},
 	"HTTP port": {
 		func(s *sample) bool { return s.spec().Etcd.HTTPPort != nil },
 		func(s *sample) { s.spec().Etcd.HTTPPort = nil },
 	},
-	"Backups": {
+	"Bucket": {
 		func(s *sample) bool {
 			a := s.archive.Spec
-			return a.ClusterName == s.cluster.Name && a.Destination.Volume == nil && a.Encryption != nil
+			return a.ClusterName == s.cluster.Name && a.Destination.Volume == nil
 		},
 		func(s *sample) { s.archive.Spec.ClusterName = "another" },
 	},
-	"Disaster recovery": {
+	"Automatic restore": {
 		func(s *sample) bool { return ptr.Deref(s.spec().Restore.From.ArchiveName, "") == s.archive.Name },
 		func(s *sample) { s.archive.Name = "another" },
 	},
 	"Clients": {
+		func(s *sample) bool { return len(s.spec().NetworkPolicy.Clients) > 0 },
+		func(s *sample) { s.spec().NetworkPolicy.Clients = nil },
+	},
+	"Prefixes": {
 		func(s *sample) bool {
 			u := s.user.Spec
-			return u.ClusterName == s.cluster.Name && len(u.Permissions) > 0 && len(s.spec().NetworkPolicy.Clients) > 0
+			return u.ClusterName == s.cluster.Name && len(u.Permissions) > 0 &&
+				slices.Contains(s.spec().Access.Users[0].Prefixes, u.Permissions[0].Prefix)
 		},
 		func(s *sample) { s.user.Spec.Permissions = nil },
 	},
@@ -111,33 +137,35 @@ var checks = map[string]struct {
 		func(s *sample) { s.spec().NetworkPolicy.Monitoring = nil },
 	},
 	"Deletion": {
-		func(s *sample) bool {
-			return s.namespace.Name == s.cluster.Namespace &&
-				s.archive.Annotations["argocd.argoproj.io/sync-options"] == "Delete=false" &&
-				maps.Equal(s.priority.Annotations, s.namespace.Annotations) &&
-				s.namespace.Annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled" &&
-				s.namespace.Annotations["argocd.argoproj.io/sync-options"] == "Prune=false,Delete=false"
-		},
-		func(s *sample) { s.namespace.Annotations = nil },
+		func(s *sample) bool { return s.sets("deletionProtection", "true") },
+		func(s *sample) { s.objects = nil },
 	},
 }
 
 // setting matches a field of a spec in the checklist, with its value if the checklist gives one.
 var setting = regexp.MustCompile("`([\\w.]+)(?:: ([^`]+))?`")
 
+// notFields are the other words in code font: a binding mode and a severity.
+var notFields = []string{"WaitForFirstConsumer", "critical"}
+
 func TestProductionSample_MeetsTheChecklist(t *testing.T) {
 	t.Parallel()
-	lines := checklist(t)
+	lines, optional := checklist(t)
+	delete(lines, "Tenants") // it is about RBAC, which no sample has
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(lines)), slices.Sorted(maps.Keys(checks))); diff != "" {
-		t.Fatalf("each line of production.md needs a check (-lines, +checks):\n%s", diff)
+		t.Fatalf("each item of production.md needs a check (-items, +checks):\n%s", diff)
 	}
 	for name, check := range checks {
-		for title, read := range map[string]func(*testing.T) *sample{"sample": readSample, "base": readBase} {
+		readers := map[string]func(*testing.T) *sample{"sample": readSample, "base": readBase}
+		if !optional[name] {
+			readers["page"] = readShortManifest
+		}
+		for title, read := range readers {
 			t.Run(title+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				s := read(t)
 				for _, found := range setting.FindAllStringSubmatch(lines[name], -1) {
-					if !s.sets(found[1], found[2]) {
+					if !slices.Contains(notFields, found[1]) && !s.sets(found[1], found[2]) {
 						t.Fatalf("the sample does not set %s", found[0])
 					}
 				}
@@ -154,9 +182,27 @@ func TestProductionSample_MeetsTheChecklist(t *testing.T) {
 
 func TestProductionSample_IsValidForTheOperator(t *testing.T) {
 	t.Parallel()
-	c := &readSample(t).cluster
-	for _, problem := range append(member.Validate(c, *c.Spec.Version), member.ValidateBeside(c)...) {
-		t.Error(problem)
+	version := *readSample(t).spec().Version
+	for _, s := range []*sample{readSample(t), readShortManifest(t)} {
+		c := &s.cluster
+		for _, problem := range append(member.Validate(c, version), member.ValidateBeside(c)...) {
+			t.Errorf("%s: %v", c.Name, problem)
+		}
+	}
+}
+
+func TestProductionSample_SurvivesPruning(t *testing.T) {
+	t.Parallel()
+	for _, s := range []*sample{readSample(t), readBase(t)} {
+		kept := s.namespace.Name == s.cluster.Namespace &&
+			s.sets("storage.reclaimPolicy", "Retain") &&
+			s.archive.Annotations["argocd.argoproj.io/sync-options"] == "Delete=false" &&
+			maps.Equal(s.priority.Annotations, s.namespace.Annotations) &&
+			s.namespace.Annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled" &&
+			s.namespace.Annotations["argocd.argoproj.io/sync-options"] == "Prune=false,Delete=false"
+		if !kept {
+			t.Errorf("%s: Argo CD or Flux may delete the namespace, the volumes, the archive or the PriorityClass", s.cluster.Name)
+		}
 	}
 }
 
@@ -202,18 +248,34 @@ func readObjects(t *testing.T, file string) []map[string]any {
 	return objects
 }
 
-// checklist returns what each item of the checklist asks of the manifest, which is its first paragraph.
-func checklist(t *testing.T) map[string]string {
+// checklist returns the items of the checklist by their names, and which of them are optional.
+func checklist(t *testing.T) (lines map[string]string, optional map[string]bool) {
 	t.Helper()
-	page, err := docs.Pages.ReadFile("operate/production.md")
+	lines, optional = map[string]string{}, map[string]bool{}
+	item := regexp.MustCompile(`(?m)^\* \*\*(.+?):\*\* (.+(?:\n  .+)*)`)
+	for _, heading := range []string{"Four decisions", "Required", "Optional"} {
+		for _, found := range item.FindAllStringSubmatch(checklistSection(t, heading), -1) {
+			lines[found[1]], optional[found[1]] = found[2], heading == "Optional"
+		}
+	}
+	return lines, optional
+}
+
+func checklistSection(t *testing.T, heading string) string {
+	t.Helper()
+	section, err := Section("operate/production.md", heading)
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := map[string]string{}
-	for _, item := range regexp.MustCompile(`(?m)^## (.+)\n\n((?:.+\n)+)`).FindAllStringSubmatch(string(page), -1) {
-		lines[item[1]] = strings.ReplaceAll(item[2], "\n", " ")
-	}
-	return lines
+	return section
+}
+
+// readShortManifest returns the checklist's own manifest, with the PriorityClass that the page links to.
+func readShortManifest(t *testing.T) *sample {
+	t.Helper()
+	s := parseManifests(t, Fenced(checklistSection(t, "Four decisions"), "yaml"))
+	s.priority = readSample(t).priority
+	return s
 }
 
 func readSample(t *testing.T) *sample {
@@ -241,6 +303,11 @@ func parseSample(t *testing.T, files ...string) *sample {
 		}
 		contents = append(contents, string(content))
 	}
+	return parseManifests(t, contents)
+}
+
+func parseManifests(t *testing.T, contents []string) *sample {
+	t.Helper()
 	// The reader sets the pin, because one that we shipped would upgrade a cluster whenever we raised it.
 	pinned := strings.Replace(strings.Join(contents, "\n---\n"), "  # version: ", "  version: ", 1)
 	s := &sample{}
