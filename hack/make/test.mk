@@ -193,7 +193,7 @@ e2e-permissions: #- Check that the operator used all its permissions in the part
 
 # The released operator is built from the Git history, with its own libraries. The test deletes the CRDs, and with them
 # all clusters, so it runs on the second local Kubernetes.
-RELEASED := a55654a3
+RELEASED := 2de94b5d
 RELEASED_DIR := $(QUORATE_CACHE)/released-$(RELEASED)
 UPGRADE_DIR := $(CURDIR)/bin/e2e-upgrade
 manifests_of = $(MAKE) --silent --no-print-directory -C $(1) manifests IMG=$(2) QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) \
@@ -206,13 +206,15 @@ $(RELEASED_DIR)/bin/quorate.tar:
 	$(MAKE) --no-print-directory -C $(RELEASED_DIR) bin/quorate.tar IMG=quorate.dev/quorate:released VERSION=v0.0.1
 
 .PHONY: e2e-upgrade
-e2e-upgrade: $(RELEASED_DIR)/bin/quorate.tar $(S3_SERVER) bin/kube #- Upgrade the released operator under running clusters, and restore its backups
+e2e-upgrade: $(RELEASED_DIR)/bin/quorate.tar $(S3_SERVER) bin/kube #- Upgrade the released operator under running clusters, go back, and upgrade again
 	$(if $(filter current,$(PROVIDER)),$(error This test needs the local Kubernetes: remove PROVIDER=current))
 	$(on_second_kube) bin/kube down
 	$(MAKE) --no-print-directory kube-policies deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR)
 	$(on_second_kube) bin/kube load $<
 	mkdir -p $(UPGRADE_DIR)
 	$(call manifests_of,$(RELEASED_DIR),quorate.dev/quorate:released) > $(UPGRADE_DIR)/released.yaml
+	$(on_second_kube) bin/kube kubectl kustomize $(RELEASED_DIR)/config/operator | \
+		sed 's|^\( *image:\) .*|\1 quorate.dev/quorate:released|' > $(UPGRADE_DIR)/released-operator.yaml
 	$(call manifests_of,.,$(IMG)) > $(UPGRADE_DIR)/current.yaml
 	$(on_second_kube) QUORATE_UPGRADE=$(UPGRADE_DIR) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
 		-out bin/counts/e2e-upgrade.json -- -tags=e2e,upgrade -count=1 -timeout 30m -run=^TestOperatorUpgrade $(ARGS) ./test/e2e
