@@ -36,3 +36,14 @@ func TestRestoredPods_ServeWithoutArchive(t *testing.T) {
 		t.Errorf("the Services lead to %v:\n%s", w.podsBehindServices(), describeStatus(w.cluster()))
 	}
 }
+
+func TestRestoredPods_StayUnavailableDuringPause(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.forkHistory(6, 0)
+	w.wait(2 * time.Minute)
+	w.pause(true)
+	w.wait(5 * time.Minute)
+	if serving := w.podsBehindServices(); len(serving) > 0 || w.conditionReason(v1alpha1.ConditionAvailable) != v1alpha1.ReasonVolumeRebound {
+		t.Errorf("the Services lead to %v:\n%s", serving, describeStatus(w.cluster()))
+	}
+}
