@@ -16,6 +16,7 @@ var synonyms = map[string]string{
 	"replicas": "scale", "resize": "space/expand-volumes", "defrag": "space/defragmentation", "auth": "users",
 	"loadbalancer": "expose/connect-from-outside-kubernetes", "argocd": "gitops/argo-cd", "migrate": "move-in",
 	"migration": "move-in", "grafana": "monitoring", "prometheus": "monitoring", "ssl": "tls", "quorum": "read-status",
+	"availability zone":   "platforms/spread-members-across-nodes-and-zones",
 	"too many open files": "clients/too-many-open-connections",
 }
 
