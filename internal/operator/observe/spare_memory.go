@@ -11,18 +11,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/scheduling"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // WhyNoSpareMemory says why the resized Pod could take memory that another Pod needs. It is empty if the namespace has
 // no quota on memory, and the node is known to have enough to spare. It is an error if that cannot be told yet.
 func (o *Observer) WhyNoSpareMemory(ctx context.Context, resized *corev1.Pod) (string, error) {
 	const unseen = "the operator may not see all Pods on its node"
-	var quotas corev1.ResourceQuotaList
-	if err := cmp.Or(o.Cache, o.Live).List(ctx, &quotas, client.InNamespace(resized.Namespace)); err != nil {
-		return "", fmt.Errorf("list the ResourceQuotas: %w", err)
-	}
-	switch {
-	case slices.ContainsFunc(quotas.Items, limitsMemory):
+	switch limited, err := o.hasMemoryQuota(ctx, resized.Namespace); {
+	case err != nil:
+		return "", err
+	case limited:
 		return "a ResourceQuota limits the namespace's memory", nil
 	case !o.Nodes || len(o.Namespaces) > 0:
 		return unseen, nil
@@ -43,6 +42,22 @@ func (o *Observer) WhyNoSpareMemory(ctx context.Context, resized *corev1.Pod) (s
 	default:
 		return "", nil
 	}
+}
+
+// checkQuotaOnRaisedMemory looks for a quota that was added after a member's memory request was raised.
+func (o *Observer) checkQuotaOnRaisedMemory(ctx context.Context, c *state.Cluster) (err error) {
+	if slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.MemoryRequest.Raised > 0 }) {
+		c.RaisedMemoryUnderQuota, err = o.hasMemoryQuota(ctx, c.Object.Namespace)
+	}
+	return err
+}
+
+func (o *Observer) hasMemoryQuota(ctx context.Context, namespace string) (bool, error) {
+	var quotas corev1.ResourceQuotaList
+	if err := cmp.Or(o.Cache, o.Live).List(ctx, &quotas, client.InNamespace(namespace)); err != nil {
+		return false, fmt.Errorf("list the ResourceQuotas: %w", err)
+	}
+	return slices.ContainsFunc(quotas.Items, limitsMemory), nil
 }
 
 // limitsMemory ignores what the quota has left, because a replacement, a restore or an application may need that.

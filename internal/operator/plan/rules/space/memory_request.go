@@ -37,10 +37,14 @@ func hasRaisedMemory(m state.Member) bool {
 func lowerMemoryRequest(w *planner.Planner, m state.Member) {
 	c, r := w.Cluster, m.Pod.MemoryRequest
 	step := steps.RequestMemory{Member: m.Name, PodUID: m.Pod.UID}
-	switch requests := member.Requests(c.Object); {
+	requests := member.Requests(c.Object)
+	asksForDefault := member.SetsMemory(c.Object) && requests.Memory().Value() == member.DefaultMemory
+	// A quota that was sized from the spec would otherwise refuse a member's next Pod.
+	yieldsToQuota := !member.SetsMemory(c.Object) && c.RaisedMemoryUnderQuota
+	switch {
 	case c.Now.Before(r.LowerAfter):
 		w.WakeAfter(r.LowerAfter.Sub(c.Now))
-	case member.SetsMemory(c.Object) && requests.Memory().Value() == member.DefaultMemory:
+	case asksForDefault, yieldsToQuota:
 		step.Change, step.Bytes = steps.ResetMemory, member.DefaultMemory
 		w.Ensure(step)
 	case r.IsPending() && (r.Declined || c.Now.Sub(r.PendingSince).Abs() >= grantTime):
