@@ -62,8 +62,8 @@ func TestChoose_Lineage(t *testing.T) {
 func TestTargetStale_EarlierRelease(t *testing.T) {
 	t.Parallel()
 	began := func(id string, n int, first int64) indexedLineage {
-		l := indexedLineage{ID: id, Created: day(n), Cluster: uint64(n)}
-		l.Fulls = []Full{{Revision: first, Compacted: first, Size: 1, Taken: day(n)}}
+		l := indexedLineage{ID: id, Created: day(n), Cluster: uint64(n),
+			Fulls: []Full{{Revision: first, Compacted: first, Size: 1, Taken: day(n)}}}
 		return l
 	}
 	all := []indexedLineage{began("original", 1, 5000), began("restored", 2, 5000+2*restoreBump)}

@@ -202,8 +202,8 @@ func TestCandidates_SecondArchiveAfterRestoreFromFirst(t *testing.T) {
 		if err != nil {
 			t.Fatal(name, err)
 		}
-		restored := indexedLineage{ID: "new", Cluster: 2, Created: day(6)}
-		restored.Fulls = []Full{{Revision: clockBump, Compacted: clockBump, Size: 1, Taken: day(6), Origin: p.Origin(tt.to, day(5))}}
+		restored := indexedLineage{ID: "new", Cluster: 2, Created: day(6),
+			Fulls: []Full{{Revision: clockBump, Compacted: clockBump, Size: 1, Taken: day(6), Origin: p.Origin(tt.to, day(5))}}}
 		restored.Fulls[0].Origin.Cluster = 2
 		if got := idsOf(findCandidates(append(folder("b", tt.second...), restored))); got != tt.want {
 			t.Errorf("%s: the candidates are %s, want %s", name, got, tt.want)

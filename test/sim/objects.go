@@ -16,7 +16,7 @@ func clone(obj client.Object) client.Object {
 }
 
 func emptyLike(obj client.Object) client.Object {
-	c, _ := reflect.New(reflect.TypeOf(obj).Elem()).Interface().(client.Object)
+	c, _ := reflect.TypeAssert[client.Object](reflect.New(reflect.TypeOf(obj).Elem()))
 	return c
 }
 

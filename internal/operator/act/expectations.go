@@ -186,7 +186,7 @@ func (x expectation) isVisibleIn(obj client.Object) bool {
 }
 
 func getObjectOrNil(ctx context.Context, reader client.Reader, key expectationKey) (client.Object, error) {
-	obj, ok := reflect.New(key.kind.Elem()).Interface().(client.Object)
+	obj, ok := reflect.TypeAssert[client.Object](reflect.New(key.kind.Elem()))
 	if !ok {
 		return nil, fmt.Errorf("%s is not a Kubernetes object", key.kind)
 	}

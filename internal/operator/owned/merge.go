@@ -163,7 +163,7 @@ func treeOf(obj client.Object) tree {
 // objectOf returns an object with this content, and with the type of another.
 func objectOf(content any, like client.Object) client.Object {
 	plain, _ := restoreLists(content).(tree)
-	obj, _ := reflect.New(reflect.TypeOf(like).Elem()).Interface().(client.Object)
+	obj, _ := reflect.TypeAssert[client.Object](reflect.New(reflect.TypeOf(like).Elem()))
 	if u, is := obj.(runtime.Unstructured); is {
 		u.SetUnstructuredContent(plain)
 	} else {

@@ -85,7 +85,7 @@ func bounds(keys query.Range) (start, end []byte) {
 	}
 }
 
-func successor(key []byte) []byte { return append(key[:len(key):len(key)], 0) }
+func successor(key []byte) []byte { return append(slices.Clip(key), 0) }
 
 // probe reads one key of the range, because a tenant may read no other. Revision 0 is the current one.
 func (c *Cluster) probe(ctx context.Context, keys query.Range, revision int64) (*pb.ResponseHeader, error) {

@@ -39,8 +39,8 @@ func (r partResult) row(clusters int) string {
 func printDays(w io.Writer, results []result) {
 	r := results[len(results)-1]
 	var text strings.Builder
-	text.WriteString(fmt.Sprintf("| %d clusters | until every status is right | a bystander's Pod (median, worst) "+
-		"| requests for each cluster | lists of all Nodes or PVs | cores | peak memory |\n", r.clusters))
+	fmt.Fprintf(&text, "| %d clusters | until every status is right | a bystander's Pod (median, worst) "+
+		"| requests for each cluster | lists of all Nodes or PVs | cores | peak memory |\n", r.clusters)
 	text.WriteString("| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")
 	for _, p := range r.day {
 		text.WriteString(p.row(r.clusters) + "\n")

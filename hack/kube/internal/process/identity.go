@@ -84,11 +84,11 @@ func SignalIf(pid int, signal unix.Signal, ours func() bool) error {
 // parseStat extracts start time and state from /proc/PID/stat. The second field, the command name, is in
 // parentheses and may itself hold spaces and parentheses.
 func parseStat(stat []byte) (startTicks uint64, state byte, err error) {
-	end := bytes.LastIndexByte(stat, ')')
-	if end < 0 {
+	_, rest, found := bytes.CutLast(stat, []byte(")"))
+	if !found {
 		return 0, 0, fmt.Errorf("no command name in %q", stat)
 	}
-	fields := strings.Fields(string(stat[end+1:]))
+	fields := strings.Fields(string(rest))
 	const startTimeIndex = 22 - 3 // fields here start with the third
 	if len(fields) <= startTimeIndex {
 		return 0, 0, fmt.Errorf("only %d fields in %q", len(fields)+2, stat)
