@@ -7,6 +7,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -48,17 +49,30 @@ func TestRealEtcd_CorruptAlarmMemberID(t *testing.T) {
 						compacted = time.Now()
 					}
 				}
-				alarms, err := w.client("a").Alarms(t.Context())
-				if err == nil && len(alarms) > 0 && alarms[0] != want {
-					t.Fatalf("the alarms are %v, want %v", alarms, want)
-				}
-				return err == nil && len(alarms) > 0
+				return raised(t, w, want)
 			})
 			etcdtest.Until(t, "b is removed", func() bool { return w.client("a").Remove(t.Context(), id) == nil })
 			etcdtest.Until(t, "the alarm is disarmed", func() bool { return w.client("a").Disarm(t.Context(), want) == nil })
 			etcdtest.Until(t, "etcd accepts writes", func() bool { return w.put("a", "again") == nil })
 		})
 	}
+}
+
+// raised reports whether want is the only alarm. A check that comes before an intact member has finished the
+// compaction finds no majority of equal hashes, and names no member. That alarm is disarmed, and the next check decides.
+func raised(t *testing.T, w *realWorld, want etcd.Alarm) bool {
+	t.Helper()
+	alarms, err := w.client("a").Alarms(t.Context())
+	for _, alarm := range alarms {
+		switch alarm {
+		case want:
+		case etcd.Alarm{Type: etcd.AlarmCorrupt}:
+			t.Logf("disarming an alarm that names no member: %v", w.client("a").Disarm(t.Context(), alarm))
+		default:
+			t.Fatalf("the alarms are %v, want %v", alarms, want)
+		}
+	}
+	return err == nil && slices.Equal(alarms, []etcd.Alarm{want})
 }
 
 // falsify corrupts the text in a running member's database file.
