@@ -26,6 +26,7 @@ var quietTests = []string{
 	"TestOperator_WritesNothingAtRest",
 	"TestRollout_DNSCacheCutsNoMemberOff",
 	"TestUser_DeletedDuringBatchLosesAccessAtOnce",
+	"TestUser_NotReadyAfterRestoreBeforeEtcdHasIt",
 }
 
 // selectTests sets -run to the part and the group that the environment asks for. An explicit -run wins.

@@ -103,8 +103,9 @@ func TestUser_DeletedDuringBatchLosesAccessAtOnce(t *testing.T) {
 	t.Logf("all %d new users were Ready after %s", tenants, time.Since(resumed).Round(time.Second))
 }
 
+// The API server must store every user's status in the seconds that the member takes to start, because a restore does
+// not wait for that. So the test is one of the quietTests.
 func TestUser_NotReadyAfterRestoreBeforeEtcdHasIt(t *testing.T) {
-	t.Parallel()
 	const tenants = 120
 	w := newWorld(t)
 	c := w.create("demo", spec(1, permits(w.namespace)))
