@@ -129,7 +129,11 @@ func TestUser_NotReadyAfterRestoreBeforeEtcdHasIt(t *testing.T) {
 	var serving time.Time
 	mostDenied := 0
 	w.eventually("waiting until etcd has all users", 2*settle, func(ctx context.Context) string {
-		ready := w.readyUsers() // first, because etcd only gains users
+		// A request waits for a member that is starting, so statuses that are read before it can be from before the start.
+		if _, err := c.etcdUsers(ctx); err != nil {
+			return err.Error()
+		}
+		ready := w.readyUsers() // before the users, because etcd only gains users
 		users, err := c.etcdUsers(ctx)
 		if err != nil {
 			return err.Error()
