@@ -48,6 +48,9 @@ func measure(ctx context.Context, env *framework.Environment, o options) (r resu
 	if err := s.Fill(ctx, o.megabytes); err != nil {
 		return r, err
 	}
+	if err := s.Resolves(ctx, o.members); err != nil {
+		return r, err
+	}
 	clients, err := s.StartClients(ctx, time.Minute)
 	if err != nil {
 		return r, err

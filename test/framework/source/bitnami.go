@@ -72,6 +72,24 @@ func (s *Source) host(ordinal int) string {
 // Member is the client URL of one Pod of the StatefulSet. It also works while the Pod is not ready.
 func (s *Source) Member(ordinal int) string { return "http://" + s.host(ordinal) + ":2379" }
 
+// dnsLookups is so many that one of three DNS servers is left out less than once in 3,000 times.
+const dnsLookups = 20
+
+// Resolves waits until the DNS servers know each member, as they do for a source that has run for a while. Peers ask for
+// each other before their Pods have addresses, and a DNS server caches the answer that a name does not exist.
+func (s *Source) Resolves(ctx context.Context, replicas int) error {
+	return framework.Eventually(ctx, func(ctx context.Context) string {
+		for i := range replicas * dnsLookups {
+			conn, err := s.network.Dial(ctx, s.host(i%replicas)+":2379")
+			if err != nil {
+				return err.Error()
+			}
+			_ = conn.Close() // nothing was sent
+		}
+		return ""
+	})
+}
+
 func (s *Source) render(image, password string, replicas int) (string, error) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
