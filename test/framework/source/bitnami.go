@@ -75,8 +75,8 @@ func (s *Source) Member(ordinal int) string { return "http://" + s.host(ordinal)
 // dnsLookups is so many that one of three DNS servers is left out less than once in 3,000 times.
 const dnsLookups = 20
 
-// Resolves waits until the DNS servers know each member, as they do for a source that has run for a while. Peers ask for
-// each other before their Pods have addresses, and a DNS server caches the answer that a name does not exist.
+// Resolves waits until the DNS servers know each member, as they do for a source that has run for a while. Peers ask
+// for each other before their Pods have addresses, and a DNS server caches the answer that a name does not exist.
 func (s *Source) Resolves(ctx context.Context, replicas int) error {
 	return framework.Eventually(ctx, func(ctx context.Context) string {
 		for i := range replicas * dnsLookups {
