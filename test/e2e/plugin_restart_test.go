@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 )
 
-// The budget of the only copy refuses every eviction. A user who may only evict is told so, and can restart the member
-// once the cluster allows evictions, as the upgrade notes say.
+// The budget of the only copy refuses every eviction. The plugin reports that to a user who may only evict. That user
+// can restart the member once the cluster allows evictions, as the upgrade notes say.
 func TestPlugin_RestartsTheOnlyMember(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
