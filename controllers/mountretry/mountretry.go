@@ -28,12 +28,16 @@ const (
 	// firstDelay doubles with each retry, so they come 1, 3 and 7 s after scheduling. A later one would save nothing.
 	firstDelay = time.Second
 	retries    = 3
+	// kubeletWait is when the kubelet has retried by itself. It also ends the retries if the cache lags and never shows
+	// their count, where more patches would only overload the API server further.
+	kubeletWait = 15 * time.Second
 )
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// SetupWithManager registers the controller for all Pods in the cache, which has only those of EtcdClusters.
-func SetupWithManager(mgr ctrl.Manager) error {
+// SetupWithManager registers the controller for all Pods in the cache, which has only those of EtcdClusters. apiTime is
+// the API server's clock.
+func SetupWithManager(mgr ctrl.Manager, apiTime func() time.Time) error {
 	enqueue := func(pod client.Object, q queue) {
 		if awaitsMount(pod) {
 			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(pod)}, firstDelay)
@@ -51,7 +55,7 @@ func SetupWithManager(mgr ctrl.Manager) error {
 				enqueue(e.ObjectNew, q)
 			}
 		},
-	}).Complete(reconciler{mgr.GetClient()})
+	}).Complete(reconciler{mgr.GetClient(), apiTime})
 }
 
 // awaitsMount reports whether a Pod with a PVC has a node, but no sandbox, which the kubelet creates after the mounts.
@@ -66,7 +70,20 @@ func awaitsMount(obj client.Object) bool {
 		})
 }
 
-type reconciler struct{ client client.Client }
+// scheduledAt is when the Pod got its node. One that was created with a node has no condition until its kubelet reports.
+func scheduledAt(pod *corev1.Pod) time.Time {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled {
+			return c.LastTransitionTime.Time
+		}
+	}
+	return pod.CreationTimestamp.Time
+}
+
+type reconciler struct {
+	client  client.Client
+	apiTime func() time.Time
+}
 
 // Reconcile does not look for the cause, which only events show. Listing them costs more than a needless patch.
 func (r reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
@@ -75,7 +92,7 @@ func (r reconciler) Reconcile(ctx context.Context, req reconcile.Request) (recon
 		return reconcile.Result{}, fmt.Errorf("read the Pod: %w", err)
 	}
 	done, _ := strconv.ParseUint(pod.Annotations[metadata.AnnotationMountRetries], 10, 8) // it is absent at first
-	if !awaitsMount(pod) || done >= retries {
+	if !awaitsMount(pod) || done >= retries || r.apiTime().Sub(scheduledAt(pod)) >= kubeletWait {
 		return reconcile.Result{}, nil
 	}
 	patch := client.MergeFrom(pod.DeepCopy())
