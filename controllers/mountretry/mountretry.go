@@ -70,7 +70,7 @@ func awaitsMount(obj client.Object) bool {
 		})
 }
 
-// scheduledAt is when the Pod got its node. One that was created with a node has no condition until its kubelet reports.
+// scheduledAt is when the Pod got its node. One that was created with a node has no such condition at first.
 func scheduledAt(pod *corev1.Pod) time.Time {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled {
