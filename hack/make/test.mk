@@ -127,9 +127,14 @@ conformance: kube-build ## Compare the etcd model with real servers on random se
 # TestAgreement has the bugs of etcd 3.6. The last -run wins, so one in ARGS can select any end-to-end test.
 .PHONY: e2e e2e-default
 e2e: e2e-$(or $(WHAT),default) ## Run the journeys, the end-to-end tests of what users rely on most, as CI does
-e2e-default: $(S3_SERVER) kube-policies deploy
+e2e-default: $(S3_SERVER) plugin-for-tests kube-policies deploy
 	QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v -out bin/counts/e2e.json -- \
 		-tags=e2e -count=1 -timeout 30m '-run=^TestJourney|^TestAgreement' $(ARGS) ./test/e2e/...
+
+# The tests would otherwise compile it while their deadlines run.
+.PHONY: plugin-for-tests
+plugin-for-tests:
+	@$(COMPILE) "the kubectl plugin" -o bin/e2e-plugin/ ./cmd/kubectl-quorate
 
 # Clients of etcd's JSON gateway, from Debian.
 .PHONY: gateway-clients
@@ -158,9 +163,8 @@ E2E_IS_WHOLE = $(if $(PART)$(filter all,$(E2E_GROUPS)),,yes)
 
 # Compiles what tests would otherwise compile while their deadlines run, with the little CPU time that the clusters leave.
 .PHONY: e2e-programs
-e2e-programs: bin/kube $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34)
+e2e-programs: bin/kube plugin-for-tests $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34)
 	$(if $(filter current,$(PROVIDER)),,bin/kube build --addons --etcd=$(ETCD) --kubernetes=$(KUBERNETES))
-	@$(COMPILE) "the kubectl plugin" -o bin/e2e-plugin/ ./cmd/kubectl-quorate
 	@$(COMPILE) cluster-api -C hack/tools/cluster-api -o /dev/null .
 	$(MAKE) --silent dist DIST_DIR=$(E2E_RELEASE) VERSION=v0.0.1 IMG=registry.example/quorate \
 		ARCHITECTURES=$(ARCH) PLATFORMS=linux-$(ARCH)
@@ -264,8 +268,7 @@ chromium:
 	command -v chromium >/dev/null || $(APT_INSTALL) chromium fonts-inter fonts-noto-core fonts-ipafont-gothic
 
 .PHONY: browser
-browser: chromium kube-up deploy ## Test `kubectl quorate ui` in Chromium, also with a node and the operator down; screenshots go to bin/pictures
-	@$(COMPILE) "the kubectl plugin" -o bin/e2e-plugin/ ./cmd/kubectl-quorate
+browser: chromium plugin-for-tests kube-up deploy ## Test `kubectl quorate ui` in Chromium, also with a node and the operator down; screenshots go to bin/pictures
 	go -C hack/tools/browser test -mod=mod -tags=e2e -count=1 -timeout 30m -v $(ARGS) .
 
 .PHONY: browser-fixtures
