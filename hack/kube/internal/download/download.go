@@ -28,7 +28,7 @@ type File struct {
 
 // Client downloads files.
 type Client struct {
-	// Mirror is an address below which everything lies under the names of its hosts, as in MIRROR/dl.k8s.io/v1.37.3. If it
+	// Mirror is an address below which everything lies under the names of its hosts, as in MIRROR/dl.k8s.io/v1.37.4. If it
 	// is empty, the hosts themselves are asked.
 	Mirror string
 	// Silence is the longest time without a byte.
