@@ -71,4 +71,4 @@ help: ## Show this help; WHAT=all also describes the variants, and the rarely us
 
 # tools.mk comes first: the other files name its tools as prerequisites.
 include $(addprefix hack/make/,tools.mk develop.mk test.mk sim.mk chaos.mk bench.mk kube.mk deploy.mk site.mk)
-include hack/dist/address.mk hack/dist/dist.mk
+include hack/dist/address.mk hack/dist/dist.mk hack/make/release-check.mk
