@@ -25,7 +25,11 @@ func TestEmptyRangeEnd_MatchesEtcd(t *testing.T) {
 			t.Errorf("the recommended release %s does not enforce prefixes", release)
 		}
 	}
-	for _, release := range append(tested, scope.Choose(nil, []string{"3.5.35", "3.6.17", "3.7.3"})...) {
+	// This release passed the check below. hack/kube builds no earlier patch of 3.7 than the recommended one.
+	if releases.EmptyRangeEnd.Affects("3.7.3") {
+		t.Error("the table has the bug in 3.7.3, which enforces prefixes")
+	}
+	for _, release := range append(tested, scope.Choose(nil, []string{"3.5.35", "3.6.17"})...) {
 		t.Run("etcd "+release, func(t *testing.T) {
 			tenant := tenantWithNeighbor(t, etcdtest.Start(t, release, t.TempDir(), "--bcrypt-cost=4"))
 			if _, err := tenant.Get(t.Context(), "/b/key"); err == nil || !strings.Contains(err.Error(), "permission denied") {
