@@ -8,17 +8,18 @@ on:
 permissions:
   contents: read
 jobs:
-  quick:
+  # .ci/run has these tests too, but runs as root. This job shows that they need no root.
+  unit:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: ./.github/actions/run
         with:
-          command: make --keep-going lint verify unit
+          command: make unit
           root: false
           save-cache: true
-          artifact: quick
+          artifact: unit
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
@@ -27,5 +28,6 @@ jobs:
       - uses: ./.github/actions/run
         with:
           command: .ci/run
+          micromamba: true
           save-cache: true
           artifact: test

@@ -9,8 +9,10 @@ permissions:
 jobs:
   tests:
     uses: ./.github/workflows/changes.yaml
+  release-check:
+    uses: ./.github/workflows/release-check.yaml
   publish:
-    needs: tests
+    needs: [tests, release-check]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:

@@ -2,6 +2,7 @@
 package workflows
 
 import (
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -63,7 +64,7 @@ func called(t *testing.T) map[string]string {
 		t.Fatalf("found no workflows: %v", err)
 	}
 	found := map[string]string{}
-	for _, file := range append(files, ".ci/run") {
+	for _, file := range append(files, ".ci/run", partsFile) {
 		for _, call := range makeCall.FindAllStringSubmatch(comment.ReplaceAllString(read(t, file), ""), -1) {
 			for arg := range strings.FieldsSeq(call[1]) {
 				if word.MatchString(arg) {
@@ -86,33 +87,57 @@ func TestWorkflows_TargetsExist(t *testing.T) {
 
 func TestWorkflows_RunEveryCheck(t *testing.T) {
 	check := regexp.MustCompile(`^(bench|browser|chaos|conformance|e2e|govulncheck|lint|race|sim|test|unit|verify)(-|$)`)
-	partOf := map[string]string{"browser-fixtures": "browser", "chaos-takeover": "chaos", "e2e-flux": "e2e-full", "test-azure": "e2e-full"}
+	partOf := map[string]string{
+		"browser-fixtures": "browser", "chaos-takeover": "chaos",
+		"e2e-flux": "e2e-full", "e2e-permissions": "e2e-full", "test-azure": "e2e-full",
+	}
 	run := called(t)
 	for _, target := range targets(t, "WHAT=all") {
 		if check.MatchString(target) && run[target] == "" && run[partOf[target]] == "" {
-			t.Errorf("no workflow runs make %s: add it to .github/workflows/night.yaml", target)
+			t.Errorf("no workflow runs make %s: add it to %s or .github/workflows/night.yaml", target, partsFile)
 		}
 	}
 }
 
 type job struct {
 	Uses        string            `json:"uses"`
-	Needs       string            `json:"needs"`
+	Needs       any               `json:"needs"`
 	If          string            `json:"if"`
 	Permissions map[string]string `json:"permissions"`
 	Steps       []struct {
 		Uses string `json:"uses"`
 	} `json:"steps"`
+	Strategy struct {
+		Matrix map[string][]string `json:"matrix"`
+	} `json:"strategy"`
+}
+
+type workflow struct {
+	Permissions map[string]string `json:"permissions"`
+	Jobs        map[string]job    `json:"jobs"`
+}
+
+func readWorkflow(t *testing.T, name string) (w workflow) {
+	t.Helper()
+	if err := yaml.Unmarshal([]byte(read(t, ".github/workflows/"+name)), &w); err != nil {
+		t.Fatal(err)
+	}
+	return w
+}
+
+// awaits reports whether a job needs one that calls the named workflow.
+func (w workflow) awaits(j job, name string) bool {
+	needs, isList := j.Needs.([]any)
+	if !isList {
+		needs = []any{j.Needs}
+	}
+	return slices.ContainsFunc(needs, func(need any) bool {
+		return w.Jobs[fmt.Sprint(need)].Uses == "./.github/workflows/"+name
+	})
 }
 
 func TestPublish_NeedsGreenTests(t *testing.T) {
-	var workflow struct {
-		Permissions map[string]string `json:"permissions"`
-		Jobs        map[string]job    `json:"jobs"`
-	}
-	if err := yaml.Unmarshal([]byte(read(t, ".github/workflows/publish.yaml")), &workflow); err != nil {
-		t.Fatal(err)
-	}
+	workflow := readWorkflow(t, "publish.yaml")
 	if !maps.Equal(workflow.Permissions, map[string]string{"contents": "read"}) {
 		t.Errorf("all jobs have the permissions %v, want only read access", workflow.Permissions)
 	}
@@ -122,8 +147,9 @@ func TestPublish_NeedsGreenTests(t *testing.T) {
 	pinned := regexp.MustCompile(`@[0-9a-f]{40}$`)
 	for name, j := range workflow.Jobs {
 		// A condition such as always() would run the job after failed tests.
-		if len(j.Permissions) > 0 && (workflow.Jobs[j.Needs].Uses != "./.github/workflows/changes.yaml" || j.If != "") {
-			t.Errorf("job %s can publish, so it must need the job that calls changes.yaml, without a condition", name)
+		isGated := workflow.awaits(j, "changes.yaml") && workflow.awaits(j, "release-check.yaml") && j.If == ""
+		if len(j.Permissions) > 0 && !isGated {
+			t.Errorf("job %s can publish, so it must need the jobs that call changes.yaml and release-check.yaml, without a condition", name)
 		}
 		for _, step := range j.Steps {
 			if step.Uses != "" && !pinned.MatchString(step.Uses) {

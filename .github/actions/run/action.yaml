@@ -75,6 +75,7 @@ runs:
         if-no-files-found: ignore
         path: |
           bin/counts
+          bin/release-check
           bin/e2e-rights
           bin/chaos
           bin/pictures
