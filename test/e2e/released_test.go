@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,7 +62,6 @@ func TestOperatorUpgrade_FromReleasedCommit(t *testing.T) {
 
 	phase("upgrade")
 	in.upgrades()
-	secured.backup("ttls")
 	secured.grantLongLeases("/after/")
 	large.getsNewPods()
 	large.awaitMemoryRequests(largeRequest)
@@ -163,16 +164,20 @@ func (w *world) installReleased() *install {
 	return operator
 }
 
-// upgrades installs the current build, and checks what that changes on purpose.
+// upgrades installs the current build.
 func (in *installation) upgrades() {
 	in.t.Helper()
-	in.changesOperator("current.yaml", os.Getenv("IMG"), func() {
-		in.large.awaitMemoryRequests(largeRequest)
-		in.single.isProtectedFromEvictions(1)
-		in.ephemeral.isProtectedFromEvictions(1)
-		in.secured.deletionIs("the namespace was not deleted", "namespace/"+in.secured.namespace)
-		in.secured.deletionIs("the archive was not deleted", "etcdarchive/demo")
-	})
+	in.changesOperator("current.yaml", os.Getenv("IMG"))
+}
+
+// keepsSafeguards checks what both builds maintain.
+func (in *installation) keepsSafeguards() {
+	in.t.Helper()
+	in.large.awaitMemoryRequests(largeRequest)
+	in.single.isProtectedFromEvictions(1)
+	in.ephemeral.isProtectedFromEvictions(1)
+	in.secured.deletionIs("the namespace was not deleted", "namespace/"+in.secured.namespace)
+	in.secured.deletionIs("the archive was not deleted", "etcdarchive/demo")
 }
 
 // goesBack installs the released operator, and keeps the current CRDs and admission policies.
@@ -180,21 +185,30 @@ func (in *installation) goesBack() {
 	in.t.Helper()
 	_, err := in.Run(in.ctx, in.Kubectl("apply", "--server-side", "--force-conflicts", "--dry-run=server",
 		"--filename", in.file("released.yaml"))...)
-	if !strings.Contains(errorText(err), "this CRD is older than the installed one") {
+	if slices.Equal(in.schemaRevisions("released.yaml"), in.schemaRevisions("current.yaml")) {
+		in.must(err)
+	} else if !strings.Contains(errorText(err), "this CRD is older than the installed one") {
 		in.t.Errorf("applying the released CRDs: got %v, want a refusal", err)
 	}
-	in.changesOperator("released-operator.yaml", releasedImage, func() {
-		in.large.awaitMemoryRequests(largeRequest)
-		in.single.losesPDB()
-		in.ephemeral.losesPDB()
-		in.secured.deletionIs("the namespace was not deleted", "namespace/"+in.secured.namespace)
-		in.secured.deletionIs("", "etcdarchive/demo")
-	})
+	in.changesOperator("released-operator.yaml", releasedImage)
 }
 
-// changesOperator applies a manifest, and calls hasActed once its operator runs. Until after that, no member may
+// schemaRevisions are the titles of the CRDs in a manifest.
+func (in *installation) schemaRevisions(manifest string) []string {
+	in.t.Helper()
+	content, err := os.ReadFile(in.file(manifest))
+	in.must(err)
+	titles := regexp.MustCompile(`title: \w+, schema revision \d+`).FindAllString(string(content), -1)
+	if len(titles) == 0 {
+		in.t.Fatalf("%s has no CRD with a schema revision", manifest)
+	}
+	slices.Sort(titles)
+	return titles
+}
+
+// changesOperator applies a manifest, and waits until its operator has acted. Until after that, no member may
 // restart, no write may fail, and no user's Secret may be written.
-func (in *installation) changesOperator(manifest, image string, hasActed func()) {
+func (in *installation) changesOperator(manifest, image string) {
 	in.t.Helper()
 	pods, writers := map[*inherited]incarnations{}, map[*inherited]*writing{}
 	for _, c := range in.awake() {
@@ -211,7 +225,7 @@ func (in *installation) changesOperator(manifest, image string, hasActed func())
 	}
 	in.hibernated.edit(nextGeneration)
 	in.hibernated.asleep()
-	hasActed()
+	in.keepsSafeguards()
 	for _, c := range in.withArchives() {
 		c.archiverRuns(image)
 	}
@@ -258,13 +272,6 @@ func (c *cluster) holdsAll(written []data) {
 	for _, d := range written {
 		c.holds(d)
 	}
-}
-
-func (c *inherited) losesPDB() {
-	c.t.Helper()
-	c.eventually("waiting until the PDB is deleted", settle, func(context.Context) string {
-		return strings.Join(c.kept("PodDisruptionBudget"), ", ")
-	})
 }
 
 // largeRequest is the default memory request for 256 to 384 MiB of data.
