@@ -1,5 +1,5 @@
 // Kubernetes 1.34 for machines without micromamba: `make kube-up KUBERNETES=1.34`. main.go is copied from the
-// newest one.
+// default one.
 module github.com/quorate/quorate/hack/tools/kubernetes-1.34
 
 go 1.26.0

@@ -31,11 +31,11 @@ type Builder struct {
 	Report *progress.Reporter
 	// Etcd are the etcd releases that are compiled along with baseEtcdVersion, which the control plane needs.
 	Etcd []string
-	// Kubernetes is one of KubernetesMinors; empty: the newest.
+	// Kubernetes is one of KubernetesMinors; empty: that of KubernetesVersion.
 	Kubernetes string
 	// Source says where the programs come from.
 	Source Source
-	// Quick accepts an older Kubernetes if that avoids compiling the newest. Kubernetes and Source take precedence.
+	// Quick accepts an older Kubernetes if that avoids compiling one. Kubernetes and Source take precedence.
 	Quick bool
 	// Downloads fetches the releases for the source Official.
 	Downloads *download.Client

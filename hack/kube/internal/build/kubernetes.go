@@ -29,6 +29,7 @@ type kubernetesRelease struct{ minor, compiled, conda string }
 // kubernetesReleases go from the newest to the oldest supported minor version.
 func kubernetesReleases() []kubernetesRelease {
 	return []kubernetesRelease{
+		{minor: "1.38", compiled: "v1.38.0"},
 		{minor: Minor(KubernetesVersion), compiled: KubernetesVersion},
 		{minor: "1.34", compiled: "v1.34.4", conda: "v1.34.3"},
 		{minor: "1.33", conda: "v1.33.4"},
@@ -98,15 +99,16 @@ func (b *Builder) chooseKubernetes(m machine) (kubernetesChoice, error) {
 	return quickest(release, m), nil
 }
 
-// wantedRelease is the release of the requested minor version, or else the newest version of each source.
+// wantedRelease is the release of the requested minor version, or else the default, with the newest that
+// conda-forge has as the alternative.
 func (b *Builder) wantedRelease() (kubernetesRelease, error) {
 	releases := kubernetesReleases()
 	if b.Kubernetes == "" {
-		newest := releases[0]
+		wanted := kubernetesRelease{minor: Minor(KubernetesVersion), compiled: KubernetesVersion}
 		for _, release := range releases {
-			newest.conda = cmp.Or(newest.conda, release.conda)
+			wanted.conda = cmp.Or(wanted.conda, release.conda)
 		}
-		return newest, nil
+		return wanted, nil
 	}
 	i := slices.Index(KubernetesMinors(), b.Kubernetes)
 	if i < 0 {
@@ -118,12 +120,12 @@ func (b *Builder) wantedRelease() (kubernetesRelease, error) {
 
 func quickest(release kubernetesRelease, m machine) kubernetesChoice {
 	switch {
+	case m.conda(release.conda): // even if the other is compiled, or the cache would decide what is tested
+		return kubernetesChoice{conda: release.conda, otherwise: release.compiled}
 	case m.compiled(release.compiled):
 		return kubernetesChoice{
 			otherwise: release.compiled, note: "using Kubernetes " + release.compiled + ", which is already compiled",
 		}
-	case m.conda(release.conda):
-		return kubernetesChoice{conda: release.conda, otherwise: release.compiled}
 	}
 	return kubernetesChoice{
 		otherwise: release.compiled,

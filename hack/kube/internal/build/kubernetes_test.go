@@ -14,7 +14,7 @@ import (
 func TestChooseKubernetes(t *testing.T) {
 	yes, no := func(string) bool { return true }, func(string) bool { return false }
 	bare, withConda, warm := machine{no, no}, machine{no, yes}, machine{yes, yes}
-	const newest = KubernetesVersion
+	const standard = KubernetesVersion
 	tests := []struct {
 		name             string
 		builder          Builder
@@ -22,20 +22,22 @@ func TestChooseKubernetes(t *testing.T) {
 		conda, otherwise string
 		says             string
 	}{
-		{"the default is the newest", Builder{}, withConda, "", newest, ""},
-		{"quick prefers conda-forge", Builder{Quick: true}, withConda, "v1.34.3", newest, ""},
-		{"quick without micromamba", Builder{Quick: true}, bare, "", newest, "micromamba is not on the PATH"},
-		{"quick uses what is compiled", Builder{Quick: true}, warm, "", newest, "already compiled"},
-		{"source overrides quick", Builder{Quick: true, Source: Compiled}, withConda, "", newest, ""},
-		{"official overrides quick", Builder{Quick: true, Source: Official}, withConda, "", newest, ""},
-		{"a minor overrides quick", Builder{Quick: true, Kubernetes: Minor(newest)}, withConda, "", newest, ""},
+		{"the default matches the libraries", Builder{}, withConda, "", standard, ""},
+		{"quick prefers conda-forge", Builder{Quick: true}, withConda, "v1.34.3", standard, ""},
+		{"quick without micromamba", Builder{Quick: true}, bare, "", standard, "micromamba is not on the PATH"},
+		{"quick chooses the same with a warm cache", Builder{Quick: true}, warm, "v1.34.3", standard, ""},
+		{"quick without micromamba uses what is compiled", Builder{Quick: true}, machine{yes, no}, "", standard, "already compiled"},
+		{"1.38", Builder{Kubernetes: "1.38"}, withConda, "", "v1.38.0", ""},
+		{"source overrides quick", Builder{Quick: true, Source: Compiled}, withConda, "", standard, ""},
+		{"official overrides quick", Builder{Quick: true, Source: Official}, withConda, "", standard, ""},
+		{"a minor overrides quick", Builder{Quick: true, Kubernetes: Minor(standard)}, withConda, "", standard, ""},
 		{"conda never compiles", Builder{Source: Conda}, warm, "v1.34.3", "", ""},
 		{"1.34 with micromamba", Builder{Kubernetes: "1.34"}, withConda, "v1.34.3", "v1.34.4", ""},
 		{"1.34 without micromamba", Builder{Kubernetes: "1.34"}, bare, "", "v1.34.4", "micromamba"},
 		{"1.31", Builder{Kubernetes: "1.31"}, withConda, "v1.31.4", "", ""},
 		{"the official 1.31", Builder{Kubernetes: "1.31", Source: Official}, bare, "", "v1.31.4", ""},
 		{"1.31 is not compiled", Builder{Kubernetes: "1.31", Source: Compiled}, warm, "", "", "BINARIES=conda"},
-		{"the newest is not packaged", Builder{Kubernetes: Minor(newest), Source: Conda}, warm, "", "", "BINARIES=source"},
+		{"the default is not packaged", Builder{Kubernetes: Minor(standard), Source: Conda}, warm, "", "", "BINARIES=source"},
 		{"an unknown minor", Builder{Kubernetes: "1.3"}, warm, "", "", "1.31"},
 	}
 	for _, test := range tests {

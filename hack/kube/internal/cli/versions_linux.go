@@ -20,9 +20,10 @@ type versionFlags struct {
 func (v *versionFlags) bind(command *cobra.Command) {
 	v.etcd.bind(command)
 	command.Flags().StringVar(&v.kubernetes, "kubernetes", "", fmt.Sprintf(
-		"minor version of Kubernetes, one of %s (default: the newest)", strings.Join(build.KubernetesMinors(), ", ")))
+		"minor version of Kubernetes, one of %s (default %s)",
+		strings.Join(build.KubernetesMinors(), ", "), build.Minor(build.KubernetesVersion)))
 	command.Flags().BoolVar(&v.quick, "quick", false,
-		"take an older Kubernetes from conda-forge if that avoids compiling the newest (needs micromamba)")
+		"take an older Kubernetes from conda-forge instead of compiling the default (needs micromamba)")
 }
 
 // builder returns what builds the chosen releases.
