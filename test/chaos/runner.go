@@ -36,7 +36,11 @@ func (r *runner) connect(ctx context.Context) error {
 	if r.env, err = kube.Connect(ctx); err != nil {
 		return err
 	}
-	return r.env.RequireOperator(ctx)
+	// Most faults end within a minute, and Kubernetes is to react to them too.
+	if err := r.env.SetNodeGracePeriod(ctx, framework.ShortGracePeriod); err != nil {
+		return err
+	}
+	return errors.Join(r.env.Join(ctx), r.env.RequireOperator(ctx))
 }
 
 // run begins another scenario as long as half of one fits into the time.

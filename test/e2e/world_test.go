@@ -60,6 +60,9 @@ var environment = sync.OnceValues(func() (*framework.Environment, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := e.Join(ctx); err != nil {
+		return nil, err
+	}
 	return e, framework.Eventually(ctx, func(ctx context.Context) string { return errorText(e.RequireOperator(ctx)) })
 })
 

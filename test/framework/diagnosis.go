@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/test/pressure"
 )
 
 // Diagnose tells all that explains why the clusters of a namespace are as they are: objects, status, events, the end of
@@ -22,6 +24,7 @@ func (e *Environment) Diagnose(ctx context.Context, namespace string) string {
 		out, err := e.quiet().Run(ctx, e.Kubectl(append([]string{"-n", namespace}, args...)...)...)
 		section(title, last(out, 200), err)
 	}
+	section("machine", pressure.Now(), nil)
 	kubectl("objects", "get", "etcd,pods,pvc,services,pdb,configmaps", "-o", "wide")
 	kubectl("status", "get", "etcd", "-o", "yaml")
 	kubectl("events", "get", "events", "--sort-by=.lastTimestamp")

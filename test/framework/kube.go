@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // Provider says whose Kubernetes is used.
@@ -91,6 +93,16 @@ func (k *Kube) Node(ctx context.Context, verb, node string) error {
 	return err
 }
 
+// Join gives this process and its later children a fair share of the CPUs next to the local Kubernetes. Otherwise the
+// nodes come first, and a test's clients measure their own wait for a CPU.
+func (k *Kube) Join(ctx context.Context) error {
+	if k.Provider != Local {
+		return nil
+	}
+	_, err := k.Run(ctx, k.Tool("join")...)
+	return err
+}
+
 // NodeExec runs a command of the host in a node's network, with the cluster's DNS, and returns its output.
 func (k *Kube) NodeExec(ctx context.Context, node string, argv ...string) (string, error) {
 	if k.Provider != Local {
@@ -118,6 +130,9 @@ func (k *Kube) Run(ctx context.Context, argv ...string) (string, error) {
 		cmd.Path = filepath.Join(k.Root, cmd.Path)
 	}
 	err := cmd.Run()
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		err = verdict.Timeout(err)
+	}
 	switch {
 	case err == nil:
 		return stdout.String(), nil

@@ -49,11 +49,15 @@ func (w *Writer) MoreAcknowledged(ctx context.Context, n int) error {
 // rotation gives the ready members their turns.
 type rotation struct {
 	members *Members
+	ready   *readyPods
 	turn    int
 	current *clientv3.Client
 }
 
 func (r *rotation) route(ctx context.Context, n int, retry bool) (_ *clientv3.Client, err error) {
+	if r.ready == nil {
+		r.ready = r.members.watchReadyPods(ctx) // this context ends with the writer
+	}
 	if retry {
 		r.current = nil
 	}
@@ -69,7 +73,7 @@ func (r *rotation) route(ctx context.Context, n int, retry bool) (_ *clientv3.Cl
 func (r *rotation) next(ctx context.Context) (*clientv3.Client, error) {
 	ctx, cancel := context.WithTimeout(ctx, putTimeout)
 	defer cancel()
-	ready, err := r.members.ready(ctx)
+	ready, err := r.ready.list(ctx)
 	switch {
 	case err != nil && r.current != nil:
 		return r.current, nil

@@ -148,6 +148,8 @@ func TestKubernetes_PageFollowsFaults(t *testing.T) {
 
 	run(ctx, t, chromedp.Navigate(admin+demo))
 	node := idleNode(t)
+	command(t, "", "node", "grace", "12")
+	t.Cleanup(func() { command(t, "", "node", "grace", "50") })
 	command(t, "", "node", "kill", node)
 	t.Cleanup(func() { command(t, "", "node", "start", node) })
 	text = expect(ctx, t, "node-down", "Degraded", "2 of 3 healthy", node+" not ready", "Uptime\nunknown")

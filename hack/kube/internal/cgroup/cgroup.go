@@ -126,20 +126,28 @@ func inheritCpuset(parent, child string) error {
 	return nil
 }
 
-// single is the weight of a cgroup by default, and that of any single process.
-const single = 100
+// Weigh sets a cgroup's share of busy CPUs among its neighbors, as a multiple of the default, which is also the share of
+// a single process. Version 1 has 1024 for that, and version 2 has 100.
+func (c Cgroups) Weigh(path string, times float64) {
+	c.write(path, "cpu.shares", strconv.Itoa(int(times*1024)))
+	c.write(path, "cpu.weight", strconv.Itoa(int(times*100)))
+}
 
-// RaisePriority gives the processes in a cgroup as much CPU time as ten others while the CPUs are busy.
-func (c Cgroups) RaisePriority(path string) { c.weigh(path, 10*single) }
-
-// LowerPriority gives the processes in a cgroup a fifth of the usual CPU time while the CPUs are busy. With much less,
-// the kube-proxies starve during the end-to-end tests, and Services lag.
-func (c Cgroups) LowerPriority(path string) { c.weigh(path, single/5) }
-
-// weigh sets the weight of a cgroup among its neighbours. Version 1 has 1024 where version 2 has 100.
-func (c Cgroups) weigh(path string, weight int) {
-	c.write(path, "cpu.shares", strconv.Itoa(weight*1024/single))
-	c.write(path, "cpu.weight", strconv.Itoa(weight))
+// ScheduleIn moves a process into a cgroup of the hierarchy that divides CPU time. On version 1, it stays in its other
+// cgroups, such as one that limits its memory.
+func (c Cgroups) ScheduleIn(path string, pid int) error {
+	i := slices.IndexFunc(c.hierarchies, func(h hierarchy) bool { return slices.Contains(h.controllers, "cpu") })
+	if i < 0 {
+		i = slices.IndexFunc(c.hierarchies, func(h hierarchy) bool { return h.v2 })
+	}
+	if i < 0 {
+		return errors.New("no cgroup hierarchy has the controller cpu")
+	}
+	procs := filepath.Join(c.hierarchies[i].mount, path, "cgroup.procs")
+	if err := os.WriteFile(procs, []byte(strconv.Itoa(pid)), 0); err != nil {
+		return fmt.Errorf("enter cgroup: %w", err)
+	}
+	return nil
 }
 
 // Enter moves the calling process into a cgroup of every hierarchy.

@@ -110,17 +110,17 @@ func TestIsMember(t *testing.T) {
 
 func TestWeights_CgroupV1AndV2(t *testing.T) {
 	for name, test := range map[string]struct {
-		set            func(Cgroups, string)
+		times          float64
 		shares, weight string
 	}{
-		"low priority":  {Cgroups.LowerPriority, "204", "20"},
-		"high priority": {Cgroups.RaisePriority, "10240", "1000"},
+		"low priority":  {0.2, "204", "20"},
+		"high priority": {10, "10240", "1000"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			old, unified := t.TempDir(), t.TempDir()
 			write(t, filepath.Join(old, "a"), map[string]string{"cpu.shares": "1024"})
 			write(t, filepath.Join(unified, "a"), map[string]string{"cpu.weight": "100"})
-			test.set(Cgroups{hierarchies: []hierarchy{{mount: old}, {mount: unified, v2: true}}}, "/a")
+			Cgroups{hierarchies: []hierarchy{{mount: old}, {mount: unified, v2: true}}}.Weigh("/a", test.times)
 			for file, want := range map[string]string{
 				filepath.Join(old, "a", "cpu.shares"): test.shares, filepath.Join(unified, "a", "cpu.weight"): test.weight,
 			} {
@@ -130,6 +130,30 @@ func TestWeights_CgroupV1AndV2(t *testing.T) {
 			}
 			if made, _ := filepath.Glob(filepath.Join(old, "a", "cpu.weight")); len(made) > 0 {
 				t.Error("a file was made that the hierarchy does not have")
+			}
+		})
+	}
+}
+
+func TestScheduleIn_MovesOnlyInTheHierarchyOfCPUTime(t *testing.T) {
+	memory, unified := hierarchy{controllers: []string{"memory"}}, hierarchy{v2: true}
+	for name, hierarchies := range map[string][]hierarchy{
+		"hybrid":    {memory, unified, {controllers: []string{"cpu", "cpuacct"}}},
+		"version 2": {unified},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for i := range hierarchies {
+				hierarchies[i].mount = t.TempDir()
+				write(t, filepath.Join(hierarchies[i].mount, "a"), map[string]string{"cgroup.procs": ""})
+			}
+			if err := (Cgroups{hierarchies: hierarchies}).ScheduleIn("/a", 42); err != nil {
+				t.Fatal(err)
+			}
+			for i, h := range hierarchies {
+				got, err := os.ReadFile(filepath.Join(h.mount, "a", "cgroup.procs"))
+				if want := i == len(hierarchies)-1; err != nil || (string(got) == "42") != want {
+					t.Errorf("hierarchy %v has the processes %q (%v), want the process there: %t", h.controllers, got, err, want)
+				}
 			}
 		})
 	}

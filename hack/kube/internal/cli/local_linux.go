@@ -15,7 +15,7 @@ import (
 func (e *environment) commands() []*cobra.Command {
 	return []*cobra.Command{
 		e.buildCommand(), e.serversCommand(), e.upCommand(), e.downCommand(), e.statusCommand(), e.loadCommand(),
-		e.addonCommand(), e.nodeCommand(), e.apiserverCommand(), e.execCommand(), e.kubectlCommand(),
+		e.addonCommand(), e.nodeCommand(), e.apiserverCommand(), e.execCommand(), e.joinCommand(), e.kubectlCommand(),
 	}
 }
 

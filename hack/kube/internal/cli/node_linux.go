@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,7 +29,7 @@ func (e *environment) nodeCommand() *cobra.Command {
 			}),
 		e.nodeAction("heal", "Bring a node's network link back", "is connected",
 			func(ctx context.Context, nodes node.Nodes, number int) error { return nodes.SetLink(ctx, number, true) }),
-		e.blackoutCommand(), e.nodeListCommand(),
+		e.blackoutCommand(), e.graceCommand(), e.nodeListCommand(),
 	)
 	return command
 }
@@ -53,6 +54,28 @@ func (e *environment) nodeAction(
 			}
 			e.report.Say("%s %s", args[0], done)
 			return nil
+		},
+	}
+}
+
+func (e *environment) graceCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "grace SECONDS",
+		Short: "Set after how long a silent node is NotReady, until the next \"kube up\"",
+		Args:  cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			if err := e.requireLocal("changing the grace period"); err != nil {
+				return err
+			}
+			seconds, err := strconv.Atoi(args[0])
+			if err != nil {
+				return fmt.Errorf("%q is not a whole number of seconds", args[0])
+			}
+			c, err := e.locked()
+			if err != nil {
+				return err
+			}
+			return c.SetNodeGrace(seconds)
 		},
 	}
 }

@@ -50,6 +50,24 @@ func (e *environment) execCommand() *cobra.Command {
 	}
 }
 
+func (e *environment) joinCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "join",
+		Short: "Give the calling test as much CPU time as the control plane; \"kube down\" then ends it too",
+		Args:  cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			if err := e.requireLocal("sharing CPU time"); err != nil {
+				return err
+			}
+			c, err := e.cluster()
+			if err != nil {
+				return err
+			}
+			return c.Join(os.Getppid())
+		},
+	}
+}
+
 func (e *environment) kubectlCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:                "kubectl [ARG...]",

@@ -2,6 +2,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/node"
 	"github.com/quorate/quorate/hack/kube/internal/process"
 	"github.com/quorate/quorate/hack/kube/internal/progress"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Cluster is the local Kubernetes, whether it runs or not.
@@ -55,6 +57,7 @@ func (c *Cluster) network(ranges network.Ranges) network.Network {
 func (c *Cluster) controlPlane(state State) controlplane.ControlPlane {
 	return controlplane.ControlPlane{
 		Layout: c.Layout, Ranges: state.Ranges, Artifacts: state.Artifacts, Processes: c.processes(),
+		NodeGrace: timeout.Seconds(cmp.Or(state.NodeGrace, DefaultNodeGrace)),
 	}
 }
 

@@ -29,6 +29,8 @@ type State struct {
 	Ranges  network.Ranges `json:"ranges"`
 	// DNSCache is how many seconds the cluster's DNS caches an answer.
 	DNSCache int `json:"dnsCache"`
+	// NodeGrace is after how many seconds a silent node is NotReady.
+	NodeGrace int `json:"nodeGrace"`
 	// KubeRouter is the program that enforces NetworkPolicies, once that add-on is installed.
 	KubeRouter string `json:"kubeRouter,omitempty"`
 	// BootID is that of the kernel: after a reboot of the host nothing of the cluster runs any more.

@@ -48,7 +48,8 @@ func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers, dnsCa
 			version, builder.Kubernetes)
 	}
 	if builder.Kubernetes == "" && !builder.Quick && version != build.KubernetesVersion {
-		c.Report.Say("keeping the running Kubernetes %s: run \"kube down\" first to get the newest", version)
+		c.Report.Say("keeping the running Kubernetes %s: run \"kube down\" first to get %s",
+			version, build.KubernetesVersion)
 	}
 	builder = builder.Keeping(state.Artifacts)
 	if c.healthy(state) == nil {
@@ -59,7 +60,10 @@ func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers, dnsCa
 	if state, err = c.setDNSCache(ctx, state, dnsCache); err != nil {
 		return err
 	}
-	return c.addEtcd(ctx, builder, state)
+	if err := c.addEtcd(ctx, builder, state); err != nil {
+		return err
+	}
+	return c.SetNodeGrace(DefaultNodeGrace) // an interrupted test may have left its own
 }
 
 // addEtcd gives the nodes of a cluster that is up the etcd releases that it was not created with.
@@ -109,7 +113,7 @@ func (c *Cluster) create(
 	if err != nil {
 		return err
 	}
-	state.DNSCache = dnsCache
+	state.DNSCache, state.NodeGrace = dnsCache, DefaultNodeGrace
 	if err := c.start(ctx, state); err != nil {
 		return err
 	}
@@ -180,11 +184,9 @@ func (c *Cluster) prepare(
 	if err := c.mountVolumesDirectory(); err != nil {
 		return err
 	}
-	if err := c.Cgroups.Create(c.Layout.ControlPlaneCgroup()); err != nil {
+	if err := c.divideCPU(); err != nil {
 		return err
 	}
-	// Beside compilers it would starve otherwise: leases run out, and etcd elects leaders again and again.
-	c.Cgroups.RaisePriority(c.Layout.CgroupRoot())
 	if err := plane.Prepare(); err != nil {
 		return err
 	}

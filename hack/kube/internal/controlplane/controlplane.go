@@ -44,6 +44,8 @@ type ControlPlane struct {
 	Ranges    network.Ranges
 	Artifacts build.Artifacts
 	Processes process.Table
+	// NodeGrace is how long a silent node counts as ready.
+	NodeGrace timeout.Seconds
 }
 
 // Server is the URL of the apiserver.
@@ -153,10 +155,12 @@ func (c ControlPlane) Start() error {
 	if err := c.startUnlessRunning(APIServer, c.apiserverArgv(), c.Ready); err != nil {
 		return err
 	}
-	return errors.Join(
-		c.startUnlessRunning(ControllerManager, c.controllerManagerArgv(), nil),
-		c.startUnlessRunning(Scheduler, c.schedulerArgv(), nil),
-	)
+	return errors.Join(c.StartControllerManager(), c.startUnlessRunning(Scheduler, c.schedulerArgv(), nil))
+}
+
+// StartControllerManager starts the controller manager unless it runs.
+func (c ControlPlane) StartControllerManager() error {
+	return c.startUnlessRunning(ControllerManager, c.controllerManagerArgv(), nil)
 }
 
 // StartProvisioner starts the volume provisioner unless it runs.

@@ -136,8 +136,7 @@ func (c ControlPlane) controllerManagerArgv() []string {
 		"--cluster-signing-cert-file=" + c.certificate(ClusterCA),
 		"--cluster-signing-key-file=" + c.key(ClusterCA),
 		"--allocate-node-cidrs=false",
-		// A dead node is noticed after 12 s rather than 50 s, so that fault tests need not wait.
-		timeoutFlag("node-monitor-grace-period", 12),
+		timeoutFlag("node-monitor-grace-period", c.NodeGrace),
 		"--node-monitor-period=2s",
 		"--kube-api-qps=200",
 		"--kube-api-burst=400",

@@ -113,6 +113,9 @@ func (l Layout) ControlPlaneCgroup() string { return l.CgroupRoot() + "/control-
 // cgroup, they would get too little CPU time next to it.
 func (l Layout) CommandsCgroup() string { return l.CgroupRoot() + "/commands" }
 
+// TestsCgroup holds the processes of the tests that run against the cluster.
+func (l Layout) TestsCgroup() string { return l.CgroupRoot() + "/tests" }
+
 // BuildCgroup holds the containerd that unpacks images into the cache.
 func (l Layout) BuildCgroup() string { return l.CgroupRoot() + "/build" }
 

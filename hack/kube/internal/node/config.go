@@ -120,7 +120,7 @@ runtimeRequestTimeout: %ds
 nodeStatusUpdateFrequency: %ds
 # The default. Without it, an unchanged status would be written at the frequency above.
 nodeStatusReportFrequency: 5m
-# The heartbeat is renewed every quarter of this; the controller manager allows three quarters without one.
+# The heartbeat is renewed every quarter of this, so three fit into the shortest grace period.
 nodeLeaseDurationSeconds: %d
 # A changed Secret reaches running Pods within seconds rather than a minute.
 syncFrequency: 10s

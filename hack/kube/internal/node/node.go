@@ -116,7 +116,8 @@ func (n Nodes) startKubeProxy(name string, placement process.Placement) error {
 	if err := n.Cgroups.Create(placement.Cgroup); err != nil {
 		return err
 	}
-	n.Cgroups.LowerPriority(n.Layout.KubeProxiesCgroup())
+	// With much less, the kube-proxies starve during the end-to-end tests, and Services lag.
+	n.Cgroups.Weigh(n.Layout.KubeProxiesCgroup(), 0.2)
 	return n.startUnlessRunning(kubeProxyName(name), n.kubeProxyArgv(name), placement)
 }
 
