@@ -52,6 +52,16 @@ func (p *packageRun) keep(e event) {
 	p.output[e.Test].WriteString(e.Output)
 }
 
+// prepend adds a line before what a test has printed.
+func (p *packageRun) prepend(test, line string) {
+	all := &strings.Builder{}
+	all.WriteString(line)
+	if printed := p.output[test]; printed != nil {
+		all.WriteString(printed.String())
+	}
+	p.output[test] = all
+}
+
 // testEnded counts a test or subtest and returns what it printed.
 func (p *packageRun) testEnded(e event) string {
 	var printed string

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/quorate/quorate/test/pressure"
 )
 
 // event is a line of `go test -json`, see cmd/test2json.
@@ -27,6 +29,8 @@ const reminder = 2000
 type report struct {
 	out    io.Writer
 	stream bool
+	// pressure describes the load of the machine.
+	pressure func() string
 	// running are the packages that have not ended.
 	running map[string]*packageRun
 	// passed counts the tests outside failures.
@@ -36,7 +40,7 @@ type report struct {
 }
 
 func newReport(out io.Writer, stream bool) *report {
-	return &report{out: out, stream: stream, running: map[string]*packageRun{}}
+	return &report{out: out, stream: stream, pressure: pressure.Now, running: map[string]*packageRun{}}
 }
 
 // total counts all tests.
@@ -97,6 +101,9 @@ func (r *report) line(line []byte) {
 
 // testEnded shows what a failed test printed, and why one was skipped.
 func (r *report) testEnded(p *packageRun, e event) {
+	if e.Action == "fail" && !p.failedParents[e.Test] {
+		r.recordPressure(p, e)
+	}
 	printed := p.testEnded(e)
 	if top := p.tests[e.Test]; top != nil && e.Action != "skip" {
 		// The time of a test does not include its parallel subtests.
@@ -109,6 +116,11 @@ func (r *report) testEnded(p *packageRun, e event) {
 	case e.Action == "fail":
 		p.reminders += fmt.Sprintf("--- %s failed:\n%.*s\n", e.Test, reminder, printed)
 	}
+}
+
+// recordPressure puts the state of the machine before a test's output, where the reminders do not cut it off.
+func (r *report) recordPressure(p *packageRun, e event) {
+	p.prepend(e.Test, fmt.Sprintf("--- when %s failed: %s\n", e.Test, r.pressure()))
 }
 
 func (r *report) packageEnded(p *packageRun, e event) {

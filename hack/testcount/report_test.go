@@ -23,7 +23,7 @@ func TestReport(t *testing.T) {
 {"Action":"pass","Package":"p","Elapsed":1.26}`,
 			want:   counts{Passed: 1},
 			prints: []string{"ok  \tp\t1.3s\t1 passed, 0 failed\n"},
-			hides:  []string{"noise", "PASS"},
+			hides:  []string{"noise", "PASS", "pressure"},
 		},
 		{
 			name: "a failed subtest is shown in full, and its parent fails with it",
@@ -33,7 +33,7 @@ func TestReport(t *testing.T) {
 {"Action":"pass","Package":"p","Test":"TestC"}
 {"Action":"fail","Package":"p"}`,
 			want:   counts{Passed: 1, Failed: 2},
-			prints: []string{"    want 1\n", "FAIL\tp\t0.0s\t1 passed, 2 failed\n"},
+			prints: []string{"--- when TestA/b failed: CPU pressure: ", "    want 1\n", "FAIL\tp\t0.0s\t1 passed, 2 failed\n"},
 		},
 		{
 			name: "a data race is shown although it is in the output of a test that passed",
@@ -114,11 +114,13 @@ func TestReport_RepeatsStreamedFailure(t *testing.T) {
 {"Action":"pass","Package":"p","Test":"TestB"}
 {"Action":"fail","Package":"p"}`
 	var out strings.Builder
-	if err := newReport(&out, true).read(strings.NewReader(events)); err != nil {
+	r := newReport(&out, true)
+	r.pressure = func() string { return "busy" }
+	if err := r.read(strings.NewReader(events)); err != nil {
 		t.Fatal(err)
 	}
 	want := "=== RUN   TestA\n    a_test.go:1: want 1\nnoise\n" +
-		"--- TestA failed:\n    a_test.go:1: want 1\n\nFAIL\tp\t0.0s\t1 passed, 1 failed\n"
+		"--- TestA failed:\n--- when TestA failed: busy\n    a_test.go:1: want 1\n\nFAIL\tp\t0.0s\t1 passed, 1 failed\n"
 	if out.String() != want {
 		t.Errorf("printed\n%s\nwant\n%s", out.String(), want)
 	}
