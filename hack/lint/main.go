@@ -1,16 +1,21 @@
 // Command lint runs golangci-lint on every module, with the build tags of .golangci.yml, and compiles the files that
 // these tags or Linux exclude. It fails if a Go file is covered by neither, and also checks the product's statements.
 // `make lint` runs it in the top directory.
+//
+// The files for other systems are compiled only with -other-systems, and then no other pass runs. They are a few
+// stubs, but compiling them compiles every library again.
 package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,13 +25,15 @@ import (
 const configFile = ".golangci.yml"
 
 func main() {
-	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: lint GOLANGCI_LINT")
+	otherSystems := flag.Bool("other-systems", false, "only compile the files that Linux excludes")
+	flag.Parse()
+	if *otherSystems == (flag.NArg() == 1) {
+		fmt.Fprintln(os.Stderr, "usage: lint GOLANGCI_LINT, or lint -other-systems")
 		os.Exit(2)
 	}
 	root, err := os.Getwd()
 	if err == nil {
-		err = run(root, os.Args[1], os.Stdout)
+		err = run(root, flag.Arg(0), *otherSystems, os.Stdout)
 	}
 	if err != nil {
 		fmt.Println("lint: FAIL:", err)
@@ -34,7 +41,7 @@ func main() {
 	}
 }
 
-func run(root, linter string, out io.Writer) error {
+func run(root, linter string, otherSystems bool, out io.Writer) error {
 	tags, errTags := buildTags(root)
 	files, errFiles := sourceFiles(root)
 	if err := errors.Join(errTags, errFiles); err != nil {
@@ -45,6 +52,7 @@ func run(root, linter string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	passes = slices.DeleteFunc(passes, func(p pass) bool { return (all[p.variant].goos != "linux") != otherSystems })
 	failed, err := checkStatements(root, files)
 	if err != nil {
 		return err

@@ -2,7 +2,7 @@
 
 #- ETCD: The etcd releases in the local Kubernetes: all (the default), default, newest, or a list such as 3.6.18,3.7.5
 ETCD ?= all
-## KUBERNETES: The minor version of the local Kubernetes: 1.37, 1.34, 1.33 or 1.31 (default: the newest; for demo and test, the quickest to get)
+## KUBERNETES: The minor version of the local Kubernetes: 1.38, 1.37, 1.34, 1.33 or 1.31 (default 1.37; for demo and test, the quickest to get)
 KUBERNETES ?=
 #- DNS_CACHE: Seconds for which the local Kubernetes caches DNS answers (default: 30 for e2e, bench and chaos, otherwise 1)
 DNS_CACHE ?=
@@ -43,7 +43,7 @@ kube-build: bin/kube #- Compile Kubernetes, etcd and CoreDNS into the cache (tak
 .PHONY: kube-up
 kube-up: bin/kube ## Start the local Kubernetes; with PROVIDER=current, check your cluster instead
 	bin/kube up$(if $(filter current,$(PROVIDER)),, --etcd=$(ETCD) --kubernetes=$(KUBERNETES) $(if $(filter yes,$(QUICK)),--quick) \
-		$(addprefix --ip-family=,$(IP_FAMILY)) --dns-cache=$(or $(DNS_CACHE),$(if $(filter chaos% e2e bench,$(MAKECMDGOALS)),30,0)))
+		$(addprefix --ip-family=,$(IP_FAMILY)) --dns-cache=$(or $(DNS_CACHE),$(if $(filter chaos% e2e e2e-short bench,$(MAKECMDGOALS)),30,0)))
 
 .PHONY: kube-policies
 kube-policies: kube-up #- Start the local Kubernetes and make it enforce NetworkPolicies, as the end-to-end tests do

@@ -36,7 +36,7 @@ test-programs:
 	wait $$packages
 
 # make test needs no program that make demo does not, and uses Go's test cache. That cache does not see what a child
-# process reads, so the tests that run Helm, make or the compiler are left to test-all.
+# process reads, so the tests that run Helm, make or the compiler are left to test-rest.
 PRODUCT_PACKAGES := . ./api/... ./cmd/... ./controllers/... ./docs ./internal/... ./test/advice ./test/backups
 SERVER_PACKAGES := ./internal/etcd/salvage ./test/integration
 NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|TwoMinorsOlder|DamagedDirectories/etcd_3\.5
@@ -59,16 +59,52 @@ test_servers:
 	QUORATE_ONLY_ETCD=3.6,3.7,$(TEST_ETCD) QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test/servers.json -- \
 		-tags=integration '-skip=$(NEED_MORE_PROGRAMS)' -parallel 4 -timeout 45m $(ARGS) $(SERVER_PACKAGES)
 
+WITH_PROGRAMS = QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) \
+	QUORATE_PROMTOOL=$(PROMTOOL) QUORATE_KUBERNETES=$$(readlink bin/kubernetes)
+# Many of these tests wait for servers, so run more at once than there are CPUs.
+INTEGRATION_FLAGS = -tags=integration -count=1 -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS)
+OTHER_MODULES := -module hack/kube -module hack/release -module test/chaos
+
 .PHONY: test-all
-test-all: test-programs #- Also run the simulation, all tests with real servers and tools, and the other modules, as CI does
-	@# Many of these tests wait for servers, so run more at once than there are CPUs.
-	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
-		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test-all.json -first ./test/sim \
-		-module . -module hack/kube -module hack/release -module test/chaos -- \
-		-tags=integration -count=1 -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS) ./...
+test-all: test-programs #- Also run the simulation, all tests with real servers and tools, and the other modules
+	$(WITH_PROGRAMS) $(TESTCOUNT) -out bin/counts/test-all.json -first ./test/sim -module . $(OTHER_MODULES) -- \
+		$(INTEGRATION_FLAGS) ./...
+
+# CI runs test, test-rest and test-simulation, and so no test twice. Only the tag integration makes test-all do more in
+# test/sim and in the sequences of test/backups, which is left to the release check.
+packages_of = $(patsubst $(CURDIR)%,.%,$(shell go list -tags=integration -f '{{.Dir}}' $(1)))
+OTHER_PACKAGES = $(filter-out $(call packages_of,$(PRODUCT_PACKAGES) $(SERVER_PACKAGES) ./test/sim),$(call packages_of,./...))
+TAGGED_FILES = $(shell grep -l '^//go:build.* integration' \
+	$(wildcard $(addsuffix /*_test.go,$(filter-out $(SERVER_PACKAGES),$(call packages_of,$(PRODUCT_PACKAGES))))))
+TAGGED_TESTS = $(shell grep -ohE '^func (Test|Fuzz|Example)\w*' $(TAGGED_FILES) | cut -d ' ' -f 2 | paste -sd '|')
+
+.PHONY: test-rest test_tagged test_with_programs test_other_packages test_other_modules
+test-rest: test-programs #- Run the tests of test-all that test and test-simulation leave out, as CI does
+	@rm -rf bin/counts/test-rest; failed=0; \
+	$(MAKE) --silent --keep-going --jobs=2 test_tagged test_with_programs test_other_packages test_other_modules || failed=1; \
+	$(TESTCOUNT) -sum bin/counts/test-rest/*.json; exit $$failed
+
+test_tagged:
+	$(WITH_PROGRAMS) $(TESTCOUNT) -out bin/counts/test-rest/tagged.json -- \
+		'-run=^($(TAGGED_TESTS))$$' $(INTEGRATION_FLAGS) $(sort $(dir $(TAGGED_FILES)))
+
+test_with_programs:
+	$(WITH_PROGRAMS) $(TESTCOUNT) -out bin/counts/test-rest/servers.json -- \
+		'-run=$(NEED_MORE_PROGRAMS)' $(INTEGRATION_FLAGS) $(SERVER_PACKAGES)
+
+test_other_packages:
+	$(WITH_PROGRAMS) $(TESTCOUNT) -out bin/counts/test-rest/packages.json -- $(INTEGRATION_FLAGS) $(OTHER_PACKAGES)
+
+test_other_modules:
+	$(WITH_PROGRAMS) $(TESTCOUNT) -out bin/counts/test-rest/modules.json $(OTHER_MODULES) -- $(INTEGRATION_FLAGS) ./...
+
+# These tests have their own clock, so CI can give them the CPU time that others leave.
+.PHONY: test-simulation
+test-simulation: #- Run the tests of the simulation that need no server, as CI does
+	$(TESTCOUNT) -out bin/counts/test-simulation.json -- -count=1 -timeout 60m $(ARGS) ./test/sim
 
 .PHONY: test-full
-test-full: #- Run test-all with every supported etcd version and more random cases, as the nightly CI does
+test-full: #- Run test-all with every supported etcd version and more random cases, as the release check does
 	QUORATE_TEST_FULL=yes $(MAKE) --no-print-directory test-all
 
 # A statement counts if a test of any of the packages reaches it, because the planner's tests are not next to its rules.
@@ -80,7 +116,7 @@ coverage: #- Show the statement coverage of PACKAGES; after make test WHAT=all, 
 	@go tool cover -func=bin/coverage.out | awk '$$NF == "0.0%" || $$1 == "total:"'
 	@echo "Listed are the functions that no test reaches. bin/coverage.html shows every statement."
 
-# The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
+# The race detector slows tests down several times, so it runs on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
 	./internal/etcd ./internal/etcd/source ./internal/archive/... ./internal/plugin/gather ./internal/plugin/ui \
 	./internal/plugin/undo ./internal/operator/hashing ./cmd/quorate-archive/...
@@ -125,11 +161,15 @@ conformance: kube-build ## Compare the etcd model with real servers on random se
 		-run TestTheModelAnswersLikeEtcd -parallel 6 ./test/etcdmodel $(ARGS)
 
 # TestAgreement has the bugs of etcd 3.6. The last -run wins, so one in ARGS can select any end-to-end test.
-.PHONY: e2e e2e-default
-e2e: e2e-$(or $(WHAT),default) ## Run the journeys, the end-to-end tests of what users rely on most, as CI does
-e2e-default: $(S3_SERVER) plugin-for-tests kube-policies deploy
-	QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v -out bin/counts/e2e.json -- \
-		-tags=e2e -count=1 -timeout 30m '-run=^TestJourney|^TestAgreement' $(ARGS) ./test/e2e/...
+.PHONY: e2e e2e-default e2e-short
+e2e: e2e-$(or $(WHAT),default) ## Run the journeys, the end-to-end tests of what users rely on most
+e2e-default e2e-short: $(S3_SERVER) plugin-for-tests kube-policies deploy
+	QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v -out bin/counts/$(@:-default=).json -- \
+		-tags=e2e -count=1 -timeout 30m '-run=^TestJourney|^TestAgreement' $(SKIPPED_JOURNEYS) $(ARGS) ./test/e2e
+
+# These four guard neither data nor the quorum, and take over a third of the time. The release check runs them.
+e2e-short: SKIPPED_JOURNEYS := '-skip=^TestJourney_(RevertUndoes|DefaultDeny|InvalidSpec|UserInOtherNamespace)'
+e2e-short: #- Run the journeys without four long ones, as CI does
 
 # The tests would otherwise compile it while their deadlines run.
 .PHONY: plugin-for-tests
@@ -197,7 +237,7 @@ e2e-permissions: #- Check that the operator used all its permissions in the part
 
 # The released operator is built from the Git history, with its own libraries. The test deletes the CRDs, and with them
 # all clusters, so it runs on the second local Kubernetes.
-RELEASED := 2de94b5d
+RELEASED := f759255d
 RELEASED_DIR := $(QUORATE_CACHE)/released-$(RELEASED)
 UPGRADE_DIR := $(CURDIR)/bin/e2e-upgrade
 manifests_of = $(MAKE) --silent --no-print-directory -C $(1) manifests IMG=$(2) QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) \

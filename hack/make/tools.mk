@@ -1,7 +1,7 @@
 # The tools that other targets need. Each is built into the cache on first use.
 
-# Tools are pinned in the go.mod files below hack/tools. Those that `make test-all` needs require the same versions of shared
-# libraries as the operator, so that Go compiles each library once.
+# Tools are pinned in the go.mod files below hack/tools. They require the same versions of shared libraries as the
+# operator, so that Go compiles each library once: see hack/versions.
 pinned = $(shell awk '$$1 == "$(2)" {print $$2}' hack/tools/$(1)/go.mod)
 GO_VERSION := $(shell go env GOVERSION)
 tool = $(QUORATE_CACHE)/tools/$(1)-$(GO_VERSION)/$(2)
