@@ -104,7 +104,7 @@ func (d nodeDeath) measure(ctx context.Context, e *framework.Environment, stages
 	for _, w := range all {
 		samples = append(samples, w.stop(d.name, failure.Start))
 	}
-	if err := errors.Join(err, endFailure(ctx, e, failure, victim), ctx.Err()); err != nil {
+	if err := errors.Join(err, endFailure(ctx, failure, victim), ctx.Err()); err != nil {
 		return nil, err
 	}
 	for _, w := range all {
@@ -171,13 +171,13 @@ func (s *stage) prepareToLose(ctx context.Context, victim, spared string) (err e
 }
 
 // endFailure boots the node and waits until it can run Pods again, also when ctx was cancelled.
-func endFailure(ctx context.Context, e *framework.Environment, failure *framework.NodeFailure, node string) error {
+func endFailure(ctx context.Context, failure *framework.NodeFailure, node string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
 	if err := failure.End(ctx); err != nil {
 		return fmt.Errorf("bring %s back (\"make kube-down kube-up\" starts afresh): %w", node, err)
 	}
-	return framework.Eventually(ctx, func(ctx context.Context) string { return lacksDNS(ctx, e, node) })
+	return nil
 }
 
 func (r *results) compareDeadNode(samples []sample) {

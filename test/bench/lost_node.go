@@ -1,14 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/framework"
@@ -69,23 +66,10 @@ func bringBack(ctx context.Context, e *framework.Environment, node string) error
 	defer cancel()
 	err := e.Node(ctx, "start", node)
 	if err == nil {
-		err = framework.Eventually(ctx, func(ctx context.Context) string {
-			return cmp.Or(e.NodeIsReady(node, true)(ctx), lacksDNS(ctx, e, node))
-		})
+		err = e.AwaitNode(ctx, node)
 	}
 	if err != nil {
 		return fmt.Errorf("bring %s back (\"make kube-down kube-up\" starts afresh): %w", node, err)
 	}
 	return nil
-}
-
-// lacksDNS is empty once the node's own DNS server is ready.
-func lacksDNS(ctx context.Context, e *framework.Environment, node string) string {
-	var dns corev1.PodList
-	err := e.Client.List(ctx, &dns, client.InNamespace(metav1.NamespaceSystem),
-		client.MatchingLabels{"k8s-app": "kube-dns"}, client.MatchingFields{"spec.nodeName": node})
-	if err != nil || !slices.ContainsFunc(dns.Items, func(p corev1.Pod) bool { return framework.PodReady(&p) }) {
-		return fmt.Sprintf("its DNS is not ready (%v)", err)
-	}
-	return ""
 }

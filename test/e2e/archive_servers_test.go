@@ -5,6 +5,7 @@ package e2e
 import (
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -58,6 +59,23 @@ func googleServer(t *testing.T) storeServer {
 	}
 }
 
+// loadedServers has the images that the nodes already have.
+var loadedServers sync.Map
+
+func (w *world) loadServer(ref, program string) {
+	w.t.Helper()
+	if _, loaded := loadedServers.Load(ref); loaded {
+		return
+	}
+	tarball := filepath.Join(w.t.TempDir(), "server.tar")
+	_, err := w.Run(w.ctx, w.Tool("pack", "--ref", ref, "--out", tarball, "--entrypoint", "/server",
+		"--file", program+"=/server")...)
+	w.must(err)
+	_, err = w.Run(w.ctx, w.Tool("load", tarball)...)
+	w.must(err)
+	loadedServers.Store(ref, true)
+}
+
 // serve runs a server in a Pod, and returns one of its buckets.
 func (w *world) serve(s storeServer) v1alpha1.ArchiveDestination {
 	w.t.Helper()
@@ -66,12 +84,7 @@ func (w *world) serve(s storeServer) v1alpha1.ArchiveDestination {
 	if program == "" {
 		w.t.Fatalf("%s names no server: run make e2e-full", s.variable)
 	}
-	tarball := filepath.Join(w.t.TempDir(), "server.tar")
-	_, err := w.Run(w.ctx, w.Tool("pack", "--ref", ref, "--out", tarball, "--entrypoint", "/server",
-		"--file", program+"=/server")...)
-	w.must(err)
-	_, err = w.Run(w.ctx, w.Tool("load", tarball)...)
-	w.must(err)
+	w.loadServer(ref, program)
 	address := s.name + "." + w.namespace + ".svc:" + storePort
 	labels := map[string]string{"app": s.name}
 	w.must(w.Client.Create(w.ctx, &corev1.Service{

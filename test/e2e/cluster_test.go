@@ -200,6 +200,14 @@ func (c *cluster) pod(member string) *corev1.Pod {
 	return pod
 }
 
+// memberPods is for waits, in which a Pod can be gone between a list and a read of it.
+func (c *cluster) memberPods() []corev1.Pod {
+	c.t.Helper()
+	pods, err := c.members.Pods(c.ctx)
+	c.must(err)
+	return pods
+}
+
 // pvcs returns the cluster's PVCs by name.
 func (c *cluster) pvcs(ctx context.Context) (map[string]corev1.PersistentVolumeClaim, error) {
 	var list corev1.PersistentVolumeClaimList

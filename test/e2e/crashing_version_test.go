@@ -29,10 +29,10 @@ func TestUpgrade_CrashingVersionStopsAtOneMemberUntilReverted(t *testing.T) {
 	c.edit(version(crashingVersion))
 	broken := ""
 	c.eventually("waiting for a member that crashes", settle, func(context.Context) string {
-		for name, now := range c.incarnations() {
-			for _, s := range c.pod(name).Status.ContainerStatuses {
-				if end := s.LastTerminationState.Terminated; end != nil && s.RestartCount >= 3 && now.pod == before[name].pod {
-					broken = name
+		for _, p := range c.memberPods() {
+			for _, s := range p.Status.ContainerStatuses {
+				if end := s.LastTerminationState.Terminated; end != nil && s.RestartCount >= 3 && p.UID == before[p.Name].pod {
+					broken = p.Name
 					return ""
 				}
 			}

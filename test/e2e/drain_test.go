@@ -24,8 +24,9 @@ import (
 // These tests cordon nodes that all tests share, so they do not run in parallel. The local Kubernetes has node-local
 // volumes, so an evicted member waits until its node is uncordoned.
 
-// drain evicts the cluster's members from a node, as kubectl does, and cordons it first.
+// drain evicts the cluster's members from a node, as kubectl does, and cordons it until the test ends.
 func (c *cluster) drain(ctx context.Context, node string, limit time.Duration) error {
+	c.openLater(node)
 	_, err := c.Run(ctx, c.Kubectl("drain", node, "--ignore-daemonsets", "--delete-emptydir-data",
 		"--pod-selector="+metadata.LabelCluster+"="+c.key.Name, fmt.Sprintf("--timeout=%s", limit))...)
 	return err

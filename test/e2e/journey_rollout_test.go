@@ -99,10 +99,10 @@ func (c *cluster) badImageStopsAtOneMember(w *writing) {
 	c.edit(repository("registry.invalid/etcd"))
 	broken := ""
 	c.eventually("waiting for a member that cannot pull the image", settle, func(context.Context) string {
-		for name, now := range c.incarnations() {
-			for _, s := range c.pod(name).Status.ContainerStatuses {
-				if wait := s.State.Waiting; wait != nil && strings.Contains(wait.Reason, "Image") && now.pod == before[name].pod {
-					broken = name
+		for _, p := range c.memberPods() {
+			for _, s := range p.Status.ContainerStatuses {
+				if wait := s.State.Waiting; wait != nil && strings.Contains(wait.Reason, "Image") && p.UID == before[p.Name].pod {
+					broken = p.Name
 					return ""
 				}
 			}

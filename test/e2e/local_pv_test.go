@@ -23,7 +23,6 @@ import (
 // namespace.
 func onLocalPVs(t *testing.T, replicas int32) *cluster {
 	t.Helper()
-	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
 	w.atLast("delete the class and its volumes", func(ctx context.Context) error {
@@ -74,6 +73,7 @@ func (c *cluster) reusePV() {
 }
 
 func TestLocalPVs_RepairReusesOnlyEmptiedVolume(t *testing.T) {
+	t.Parallel()
 	c := onLocalPVs(t, 3)
 	ids, writing, victim := c.ids(), c.write(), c.follower()
 	pv := c.volumeOf(c.pod(victim)).Spec.VolumeName
@@ -105,6 +105,7 @@ func TestLocalPVs_RepairReusesOnlyEmptiedVolume(t *testing.T) {
 }
 
 func TestLocalPVs_RecoveryWaitsForSpareBesideSurvivor(t *testing.T) {
+	t.Parallel()
 	c := onLocalPVs(t, 3)
 	kept, survivor := c.fill(), c.follower()
 	c.holds(kept)
@@ -129,6 +130,7 @@ func TestLocalPVs_RecoveryWaitsForSpareBesideSurvivor(t *testing.T) {
 }
 
 func TestLocalPVs_RestoreStopsNothingWithoutSpare(t *testing.T) {
+	t.Parallel()
 	c := onLocalPVs(t, 3)
 	c.archive("demo", c.archiveVolume(), nil)
 	kept := c.fill()

@@ -131,8 +131,8 @@ func nodeFault(t *testing.T, fault, remedy string, choose func(*cluster) string)
 	node := c.pod(victim).Spec.NodeName
 	w.awayFromOperator(node)
 
-	w.shortenGracePeriod()
 	w.must(w.Node(w.ctx, fault, node))
+	w.awaitNodeAtLast(node)
 	bringBack := w.atLast("bring "+node+" back", func(ctx context.Context) error { return w.Node(ctx, remedy, node) })
 	c.await("waiting until the loss is reported", func(obj *v1alpha1.EtcdCluster) string {
 		if ptr.Deref(obj.Status.Leader, "") == victim {

@@ -178,7 +178,7 @@ func (p *patroni) awaitRole(i int, role string) {
 func (p *patroni) sql(command string) (string, error) { return p.sqlOn(0, command) }
 
 func (p *patroni) sqlOn(i int, command string) (string, error) {
-	return p.Run(p.ctx, "PGCONNECT_TIMEOUT=5", "psql", "-h", p.address, "-p", fmt.Sprint(p.dataPort+i), "-U", "postgres", "-v",
+	return p.Run(p.ctx, "PGCONNECT_TIMEOUT=5", p.programs+"/psql", "-h", p.address, "-p", fmt.Sprint(p.dataPort+i), "-U", "postgres", "-v",
 		"ON_ERROR_STOP=1", "-qAtc", command)
 }
 

@@ -136,21 +136,15 @@ func TestRepair_PartitionedOperatorRemovesNoMember(t *testing.T) {
 // fail cuts the node's power. The returned function boots it again.
 func (w *world) fail(node string) (bringBack func()) {
 	w.t.Helper()
-	w.shortenGracePeriod()
 	w.must(w.Node(w.ctx, "kill", node))
-	w.atLast("wait for "+node+" on behalf of the next test", func(ctx context.Context) error {
-		return framework.Eventually(ctx, w.NodeIsReady(node, true))
-	})
+	w.awaitNodeAtLast(node)
 	return w.atLast("bring "+node+" back", func(ctx context.Context) error { return w.Node(ctx, "start", node) })
 }
 
-// shortenGracePeriod lets Kubernetes notice a failed node sooner, until the end of the test. The tests of silent members
-// keep the real period.
-func (w *world) shortenGracePeriod() {
-	w.t.Helper()
-	w.must(w.SetNodeGracePeriod(w.ctx, framework.ShortGracePeriod))
-	w.atLast("restore the grace period", func(ctx context.Context) error {
-		return w.SetNodeGracePeriod(ctx, framework.NodeGracePeriod)
+// awaitNodeAtLast keeps the next test from starting before a failed node takes Pods again.
+func (w *world) awaitNodeAtLast(node string) {
+	w.atLast("wait for "+node+" on behalf of the next test", func(ctx context.Context) error {
+		return w.AwaitNode(ctx, node)
 	})
 }
 

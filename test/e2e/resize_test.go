@@ -140,11 +140,13 @@ func (c *cluster) awaitMemoryRequests(want string) {
 // otherMemoryRequest names a member that asks for another request, or has been granted another.
 func (c *cluster) otherMemoryRequest(want string) func(context.Context) string {
 	return func(context.Context) string {
-		for name := range c.incarnations() {
-			p := c.pod(name)
+		for _, p := range c.memberPods() {
+			if len(p.Status.ContainerStatuses) == 0 || p.Status.ContainerStatuses[0].Resources == nil {
+				return p.Name + " has not started"
+			}
 			asked, granted := p.Spec.Containers[0].Resources.Requests.Memory(), p.Status.ContainerStatuses[0].Resources.Requests.Memory()
 			if asked.String() != want || granted.String() != want {
-				return fmt.Sprintf("%s asks for %s, and has %s: %s", name, asked, granted, framework.ShortStatus(c.get()))
+				return fmt.Sprintf("%s asks for %s, and has %s: %s", p.Name, asked, granted, framework.ShortStatus(c.get()))
 			}
 		}
 		return ""

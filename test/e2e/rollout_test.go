@@ -29,10 +29,8 @@ type incarnations map[string]struct {
 
 func (c *cluster) incarnations() incarnations {
 	c.t.Helper()
-	pods, err := c.members.Pods(c.ctx)
-	c.must(err)
 	found := incarnations{}
-	for _, p := range pods {
+	for _, p := range c.memberPods() {
 		i := found[p.Name]
 		i.pod = p.UID
 		for _, s := range p.Status.ContainerStatuses {

@@ -22,6 +22,7 @@ import (
 
 // First a quota refuses a fourth Pod. Then the quota allows it, and it stays pending for lack of a volume.
 func TestScale_DownWithoutRoom(t *testing.T) {
+	t.Parallel()
 	c := onLocalPVs(t, 5)
 	kept, survivors := c.fill(), c.ids()
 	quota := c.limitPods(3)

@@ -24,6 +24,7 @@ const stall = 100 * time.Second
 
 // A fast disk handles 2 GiB before any probe could fail. So the disk stalls in the middle of each operation.
 func TestSlowMember_LargeDatabaseNeverKilled(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(1, volumeSize("8Gi"), smallLog))

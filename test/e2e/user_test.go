@@ -80,6 +80,7 @@ func TestCARotation_NamesUserWhoseSecretIsTaken(t *testing.T) {
 	c.ready()
 	w.userIs("dns", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	w.kubectl("delete", "secret", "dns-etcd")
+	w.kubectl("wait", "--for=create", "secret/dns-etcd", "--timeout="+settle.String()) // the status may be from before
 	w.userIs("dns", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	w.kubectl("patch", "secret", "dns-etcd", "--type=merge", "-p", `{"metadata": {"ownerReferences": null, "labels": null}}`)
 	w.userIs("dns", metav1.ConditionFalse, v1alpha1.ReasonOwnershipConflict)

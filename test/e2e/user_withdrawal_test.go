@@ -26,12 +26,9 @@ func TestUser_DeletedUserLosesReadsAndWatchesByDefault(t *testing.T) {
 
 	w.kubectl("delete", "etcduser", "app")
 	app.losesAccess("/key")
-	waits := func() string {
-		return w.kubectl("get", "etcdclusters.quorate.dev", "demo", "-o", "jsonpath={.status.waits}")
-	}
 	for _, open := range []bool{true, false} {
 		w.eventually("waiting for the notice to come and go", 10*time.Minute+settle, func(context.Context) string {
-			if got := waits(); strings.Contains(got, "WatchesOutlastAccess") != open {
+			if got := asJSON(c.get().Status.Waits); strings.Contains(got, "WatchesOutlastAccess") != open {
 				return "the status has " + got
 			}
 			return ""

@@ -1,12 +1,16 @@
 package framework
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -62,4 +66,46 @@ func (e *Environment) NodeIsReady(node string, want bool) func(context.Context) 
 		}
 		return ""
 	}
+}
+
+// AwaitNode waits until a node that was brought back can run Pods. Its Ready condition is not enough: that may be from
+// before the failure, and the taints and the node's DNS server follow later.
+func (e *Environment) AwaitNode(ctx context.Context, node string) error {
+	since := time.Now()
+	return Eventually(ctx, func(ctx context.Context) string {
+		return cmp.Or(e.lacksHeartbeat(ctx, node, since), e.NodeIsReady(node, true)(ctx), e.failureTaint(ctx, node),
+			e.lacksDNS(ctx, node))
+	})
+}
+
+func (e *Environment) lacksHeartbeat(ctx context.Context, node string, since time.Time) string {
+	var lease coordinationv1.Lease
+	err := e.Client.Get(ctx, client.ObjectKey{Namespace: corev1.NamespaceNodeLease, Name: node}, &lease)
+	if err != nil || lease.Spec.RenewTime == nil || lease.Spec.RenewTime.Time.Before(since) {
+		return fmt.Sprintf("node %s has sent no new heartbeat (%v)", node, err)
+	}
+	return ""
+}
+
+func (e *Environment) failureTaint(ctx context.Context, node string) string {
+	var n corev1.Node
+	if err := e.Client.Get(ctx, client.ObjectKey{Name: node}, &n); err != nil {
+		return err.Error()
+	}
+	for _, taint := range n.Spec.Taints {
+		if taint.Key == corev1.TaintNodeNotReady || taint.Key == corev1.TaintNodeUnreachable {
+			return fmt.Sprintf("node %s has the taint %s", node, taint.Key)
+		}
+	}
+	return ""
+}
+
+func (e *Environment) lacksDNS(ctx context.Context, node string) string {
+	var dns corev1.PodList
+	err := e.Client.List(ctx, &dns, client.InNamespace(metav1.NamespaceSystem),
+		client.MatchingLabels{"k8s-app": "kube-dns"}, client.MatchingFields{"spec.nodeName": node})
+	if err != nil || !slices.ContainsFunc(dns.Items, func(p corev1.Pod) bool { return PodReady(&p) }) {
+		return fmt.Sprintf("the DNS server of node %s is not ready (%v)", node, err)
+	}
+	return ""
 }

@@ -10,7 +10,7 @@ import (
 const (
 	// NodeGracePeriod is how long Kubernetes calls a silent node ready: the default of --node-monitor-grace-period.
 	NodeGracePeriod = 50 * time.Second
-	// ShortGracePeriod is for tests of what follows once Kubernetes has noticed. A slow API server can exceed it.
+	// ShortGracePeriod lets Kubernetes notice faults that are brief. A slow API server can exceed it.
 	ShortGracePeriod = 12 * time.Second
 	// graceTolerance is how far from NodeGracePeriod a failure may be noticed and still count as realistic.
 	graceTolerance = 8 * time.Second
@@ -61,8 +61,8 @@ func (f *NodeFailure) AwaitNotReady(ctx context.Context) error {
 	return nil
 }
 
-// End brings the node back, and waits until it is ready.
+// End brings the node back, and waits until it can run Pods.
 func (f *NodeFailure) End(ctx context.Context) error {
 	err := f.env.Node(ctx, f.fault.cure, f.node)
-	return errors.Join(err, Eventually(ctx, f.env.NodeIsReady(f.node, true)))
+	return errors.Join(err, f.env.AwaitNode(ctx, f.node))
 }

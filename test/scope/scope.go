@@ -1,5 +1,5 @@
 // Package scope selects the etcd that tests run, and lets a slow test do less in make test than in make test-full,
-// which runs at night.
+// which runs before a release.
 package scope
 
 import (
