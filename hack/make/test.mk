@@ -39,6 +39,8 @@ test-programs:
 # process reads, so the tests that run Helm, make or the compiler are left to test-rest.
 PRODUCT_PACKAGES := . ./api/... ./cmd/... ./controllers/... ./docs ./internal/... ./test/advice ./test/backups
 SERVER_PACKAGES := ./internal/etcd/salvage ./test/integration
+packages_of = $(patsubst github.com/quorate/quorate%,.%,$(shell go list -e -tags=integration $(1)))
+SERVERLESS_PACKAGES = $(filter-out $(SERVER_PACKAGES),$(call packages_of,$(PRODUCT_PACKAGES)))
 NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|TwoMinorsOlder|DamagedDirectories/etcd_3\.5
 
 .PHONY: test test-default test_product test_servers
@@ -53,7 +55,7 @@ test-default:
 	$(TESTCOUNT) -sum bin/counts/test/*.json; exit $$failed
 
 test_product:
-	$(TESTCOUNT) -out bin/counts/test/product.json -- -p $$(($$(nproc) + 1)) -timeout 45m $(ARGS) $(PRODUCT_PACKAGES)
+	$(TESTCOUNT) -out bin/counts/test/product.json -- -p $$(($$(nproc) + 1)) -timeout 45m $(ARGS) $(SERVERLESS_PACKAGES)
 
 test_servers:
 	QUORATE_ONLY_ETCD=3.6,3.7,$(TEST_ETCD) QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test/servers.json -- \
@@ -72,10 +74,8 @@ test-all: test-programs #- Also run the simulation, all tests with real servers 
 
 # CI runs test, test-rest and test-simulation, and so no test twice. Only the tag integration makes test-all do more in
 # test/sim and in the sequences of test/backups, which is left to the release check.
-packages_of = $(patsubst $(CURDIR)%,.%,$(shell go list -tags=integration -f '{{.Dir}}' $(1)))
 OTHER_PACKAGES = $(filter-out $(call packages_of,$(PRODUCT_PACKAGES) $(SERVER_PACKAGES) ./test/sim),$(call packages_of,./...))
-TAGGED_FILES = $(shell grep -l '^//go:build.* integration' \
-	$(wildcard $(addsuffix /*_test.go,$(filter-out $(SERVER_PACKAGES),$(call packages_of,$(PRODUCT_PACKAGES))))))
+TAGGED_FILES = $(shell grep -l '^//go:build.* integration' $(wildcard $(SERVERLESS_PACKAGES:%=%/*_test.go)))
 TAGGED_TESTS = $(shell grep -ohE '^func (Test|Fuzz|Example)\w*' $(TAGGED_FILES) | cut -d ' ' -f 2 | paste -sd '|')
 
 .PHONY: test-rest test_tagged test_with_programs test_other_packages test_other_modules

@@ -64,17 +64,17 @@ func execute(ctx context.Context, command string, r run, grace time.Duration) (r
 	if err := cmd.Start(); err != nil {
 		return unfinished, err
 	}
-	exited := make(chan error, 1)
-	go func() { exited <- cmd.Wait() }()
+	exited := make(chan result, 1)
+	go func() { exited <- resultOf(cmd.Wait()) }()
 	select {
-	case err = <-exited:
+	case ended := <-exited:
+		return ended, nil
 	case <-ctx.Done():
 		// The exit code does not count: chaos, for one, judges what it has done so far and may succeed.
 		stopGroup(cmd.Process.Pid, grace)
 		<-exited
 		return unfinished, nil
 	}
-	return resultOf(err), nil
 }
 
 func resultOf(exit error) result {

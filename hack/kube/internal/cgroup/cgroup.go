@@ -126,8 +126,8 @@ func inheritCpuset(parent, child string) error {
 	return nil
 }
 
-// Weigh sets a cgroup's share of busy CPUs among its neighbors, as a multiple of the default, which is also the share of
-// a single process. Version 1 has 1024 for that, and version 2 has 100.
+// Weigh sets a cgroup's share of busy CPUs among its neighbors, as a multiple of the default, which is also the share
+// of a single process. Version 1 has 1024 for that, and version 2 has 100.
 func (c Cgroups) Weigh(path string, times float64) {
 	c.write(path, "cpu.shares", strconv.Itoa(int(times*1024)))
 	c.write(path, "cpu.weight", strconv.Itoa(int(times*100)))

@@ -13,8 +13,8 @@ const (
 	minNodeGrace = 12
 )
 
-// SetNodeGrace changes after how many seconds a silent node is NotReady. That is a flag of the controller manager, which
-// is restarted if it runs.
+// SetNodeGrace changes after how many seconds a silent node is NotReady. That is a flag of the controller manager,
+// which is restarted if it runs.
 func (c *Cluster) SetNodeGrace(seconds int) error {
 	if seconds < minNodeGrace {
 		return fmt.Errorf("the grace period must be at least %d seconds, got %d", minNodeGrace, seconds)
