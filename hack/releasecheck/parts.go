@@ -75,7 +75,7 @@ func (p *part) last() run {
 	return p.runs[len(p.runs)-1]
 }
 
-// result is that of the latest run, but a pass does not undo a failure of the same code.
+// result is the latest run's result, but a pass does not undo a failure of the same code.
 func (p *part) result() result {
 	last := p.last()
 	if last.Result == passed && p.hasFailedOn(last.Revision) {

@@ -31,7 +31,7 @@ type Builder struct {
 	Report *progress.Reporter
 	// Etcd are the etcd releases that are compiled along with baseEtcdVersion, which the control plane needs.
 	Etcd []string
-	// Kubernetes is one of KubernetesMinors; empty: that of KubernetesVersion.
+	// Kubernetes is one of KubernetesMinors; empty selects KubernetesVersion.
 	Kubernetes string
 	// Source says where the programs come from.
 	Source Source

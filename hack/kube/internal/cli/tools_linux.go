@@ -53,7 +53,7 @@ func (e *environment) execCommand() *cobra.Command {
 func (e *environment) joinCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "join",
-		Short: "Give the calling test as much CPU time as the control plane; \"kube down\" then ends it too",
+		Short: "Give the calling test as much CPU time as the control plane; \"kube down\" then kills it too",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if err := e.requireLocal("sharing CPU time"); err != nil {

@@ -1,8 +1,8 @@
 package cluster
 
-// The CPU weights, as multiples of that of one process. They matter only while the CPUs are busy.
+// The CPU weights, as multiples of one process's weight. They matter only while the CPUs are busy.
 const (
-	// Next to compilers the cluster would starve otherwise: leases run out, and etcd elects leaders again and again.
+	// Next to compilers the cluster would starve otherwise: leases expire, and etcd keeps electing leaders.
 	clusterWeight = 10
 	// Within the cluster, a node has 1. The control plane has its own machines in production, and a test that waits for a
 	// CPU would measure that wait as a pause of etcd. So each gets more than the three nodes together.
@@ -25,7 +25,7 @@ func (c *Cluster) divideCPU() error {
 	return nil
 }
 
-// Join gives a test's process and its later children their share of the cluster's CPU time. Down then ends them too.
+// Join gives a test's process and its later children their share of the cluster's CPU time. Down then kills them too.
 func (c *Cluster) Join(pid int) error {
 	if _, err := c.running(); err != nil {
 		return err
