@@ -2,7 +2,6 @@
 package cluster
 
 import (
-	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
@@ -57,7 +56,7 @@ func (c *Cluster) network(ranges network.Ranges) network.Network {
 func (c *Cluster) controlPlane(state State) controlplane.ControlPlane {
 	return controlplane.ControlPlane{
 		Layout: c.Layout, Ranges: state.Ranges, Artifacts: state.Artifacts, Processes: c.processes(),
-		NodeGrace: timeout.Seconds(cmp.Or(state.NodeGrace, DefaultNodeGrace)),
+		NodeGrace: timeout.Seconds(state.NodeGrace),
 	}
 }
 
